@@ -17,7 +17,7 @@ import {
   verifyOpening,
 } from '../src/base/crypto/paillier.ts'
 import { BUILT_IN_CONTRACTS, createRuntime } from '../src/contracts/index.ts'
-import { ALGORITHMS } from '../src/contracts/measuring/algorithms.ts'
+import { ALGORITHMS } from '../src/contracts/measuring/model.ts'
 import {
   type Call,
   contributionStatement,

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { sha256Of } from '../../src/apps/measuring/programs.ts'
 import { nativeSuite } from '../../src/base/crypto/native.ts'
-import { uploadFileCalls } from '../../src/contracts/measuring/v1-2/files.ts'
+import { uploadFileCalls } from '../../src/contracts/measuring/model.ts'
 import { EtalonClient, readMemberKey, type VerifiedReceipt } from '../../src/entries/client.ts'
 import type { LocalCluster } from '../../src/node/cluster/local-cluster.ts'
 import { BenchError } from '../report/bench-error.ts'

@@ -1,5 +1,5 @@
 import { CONTENTS } from '../../src/base/payloads.ts'
-import { PAYLOAD_LENGTH_MAX } from '../../src/contracts/logbook/methods/entries.ts'
+import { PAYLOAD_LENGTH_MAX } from '../../src/contracts/logbook/model.ts'
 import { LIMITS, type ReplicaId } from '../../src/protocol/types/index.ts'
 import { STRATEGIES } from '../../src/sim/adversary/strategies.ts'
 import type { Settings } from '../../src/sim/wide-area/settings.ts'

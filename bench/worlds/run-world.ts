@@ -1,5 +1,5 @@
 import { DAY_MS } from '../../src/base/units.ts'
-import type { DispenserFinding } from '../../src/contracts/fuel/records.ts'
+import type { DispenserFinding } from '../../src/contracts/fuel/model.ts'
 import { type City, makeCity } from './city.ts'
 import { Field } from './field.ts'
 import { looksOf, WORLD_BY_NAME, type World } from './worlds.ts'

@@ -15,8 +15,7 @@ import type { Period } from '../../src/apps/fuel/surveys/period.ts'
 import { type ResultOptions, resultsOf } from '../../src/apps/fuel/surveys/results.ts'
 import { CURRENT_CALCULATION, surveyRefuels } from '../../src/apps/fuel/surveys/survey.ts'
 import { Random } from '../../src/base/random.ts'
-import { LISTED_STATIONS_MAX } from '../../src/contracts/fuel/v1-1/list.ts'
-import { REPORTED_RESULTS_MAX } from '../../src/contracts/fuel/v1-1/report.ts'
+import { LISTED_STATIONS_MAX, REPORTED_RESULTS_MAX } from '../../src/contracts/fuel/model.ts'
 import {
   BUILT_IN_CONTRACTS,
   judgePumps,

@@ -1,5 +1,5 @@
 import { useEffect, useErrorBoundary } from 'preact/hooks'
-import type { OrganizationRecord } from '../../src/contracts/identity/records.ts'
+import type { OrganizationRecord } from '../../src/contracts/identity/model.ts'
 import type { NodeStatus } from '../../src/node/api/responses.ts'
 import type { Genesis } from '../../src/protocol/types/index.ts'
 import { useAddress } from './address.ts'

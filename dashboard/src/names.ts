@@ -1,4 +1,4 @@
-import type { OrganizationRecord } from '../../src/contracts/identity/records.ts'
+import type { OrganizationRecord } from '../../src/contracts/identity/model.ts'
 
 /** The names of organizations, as the replica reports them. What the browser has verified also shows their ids. */
 

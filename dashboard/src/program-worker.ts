@@ -1,6 +1,5 @@
 import { findNaN, loadProgram, type ProgramInput } from '../../src/apps/measuring/browser.ts'
-import type { ProgramKind } from '../../src/contracts/measuring/v1-2/records.ts'
-import type { Profile } from '../../src/contracts/measuring/v1-3/records.ts'
+import type { Profile, ProgramKind } from '../../src/contracts/measuring/model.ts'
 import { provideEngine } from '../../src/contracts/sandbox/engine.ts'
 
 /** The web worker that compiles and runs a measuring program. It posts back a `ProgramOutcome`. */

@@ -7,18 +7,21 @@ import { fileText } from '../../src/base/file-text.ts'
 import { KIB, MIB } from '../../src/base/units.ts'
 import type { Json } from '../../src/contracts/engine/contract.ts'
 import { parametersHash } from '../../src/contracts/engine/settings.ts'
+import type { InputsOf } from '../../src/contracts/measuring/model.ts'
 import {
   type Evaluated,
   evaluateMeasurement,
   type Finding,
   inputHash,
+  isCode,
   isShipped,
-} from '../../src/contracts/measuring/evaluation.ts'
-import { isCode, measuringKeys, type SoftwareRecord } from '../../src/contracts/measuring/records.ts'
-import type { InputsOf } from '../../src/contracts/measuring/schemas.ts'
-import { type ProgramKind, programKind } from '../../src/contracts/measuring/v1-2/records.ts'
-import { mergedParameters } from '../../src/contracts/measuring/v1-3/device-values.ts'
-import { profileOf } from '../../src/contracts/measuring/v1-3/records.ts'
+  measuringKeys,
+  mergedParameters,
+  type ProgramKind,
+  profileOf,
+  programKind,
+  type SoftwareRecord,
+} from '../../src/contracts/measuring/model.ts'
 import { RAW_DATA_BYTES_MAX, SALT_BYTES, saltedInputHash } from '../../src/metrology/rules/attestation.ts'
 import type { InstrumentRecord } from '../../src/metrology/rules/pki/key-status.ts'
 import { type Attestable, measurementOf } from './attestation.ts'

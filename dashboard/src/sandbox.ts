@@ -1,9 +1,8 @@
 import { provenCode } from '../../src/apps/code/browser.ts'
 import { nobleSuite } from '../../src/base/crypto/index.ts'
 import type { CoreClient } from '../../src/client/client.ts'
-import type { Evaluated } from '../../src/contracts/measuring/evaluation.ts'
-import type { SoftwareRecord } from '../../src/contracts/measuring/records.ts'
-import { evaluateCode } from '../../src/contracts/measuring/v1-1/run.ts'
+import type { Evaluated, SoftwareRecord } from '../../src/contracts/measuring/model.ts'
+import { evaluateCode } from '../../src/contracts/measuring/model.ts'
 import { ENGINE, provideEngine } from '../../src/contracts/sandbox/engine.ts'
 import { t } from './texts.ts'
 

@@ -4,6 +4,7 @@ import { existsSync, readdirSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import ts from 'typescript'
+import { BUILT_IN_CONTRACTS } from '../../dist/src/contracts/index.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const folder = join(root, 'src/contracts')
@@ -82,41 +83,12 @@ class Writer {
     return text === '' ? '' : `${indent}/** ${text} */\n`
   }
 
-  /** Returns the declaration of a method or query: a property, or the constant that a shorthand property names. */
-  #definitionOf({ valueDeclaration: node }) {
-    if (ts.isPropertyAssignment(node)) return node
-    return this.#declarationOf(this.#checker.getShorthandAssignmentValueSymbol(node))
-  }
-
-  #declarationOf(symbol) {
-    const original = symbol.flags & ts.SymbolFlags.Alias ? this.#checker.getAliasedSymbol(symbol) : symbol
-    return original.valueDeclaration
-  }
-
-  /** Returns the text of the property `summary` in a definition, in the one that it wraps, or in the function that creates it. */
-  #summaryIn(node) {
-    if (ts.isPropertyAssignment(node) && node.name.getText() === 'summary') return node.initializer.text
-    const own = ts.forEachChild(node, (child) => this.#summaryIn(child))
-    if (own !== undefined || !ts.isCallExpression(node)) return own
-    const [wrapped] = node.arguments
-    if (wrapped !== undefined && ts.isIdentifier(wrapped)) {
-      const declaration = this.#declarationOf(this.#checker.getSymbolAtLocation(wrapped))
-      const inner = ts.isVariableDeclaration(declaration) ? this.#summaryIn(declaration) : undefined
-      if (inner !== undefined) return inner
-    }
-    const { body } = this.#checker.getResolvedSignature(node)?.declaration ?? {}
-    return body !== undefined && ts.isCallExpression(body) ? this.#summaryIn(body) : undefined
-  }
-
   /** Writes one interface with a signature for each method or query. */
-  calls(name, about, versions) {
+  calls(name, about, versions, described) {
     const symbols = versions.flatMap((definitions) => definitions.getProperties())
     const signatures = [...new Map(symbols.map((it) => [it.name, it])).values()].map((symbol) => {
       const [args, result] = this.#checker.getTypeArguments(this.#checker.getTypeOfSymbol(symbol))
-      const summaries = symbols
-        .filter((it) => it.name === symbol.name)
-        .map((it) => this.#summaryIn(this.#definitionOf(it)))
-      return `  /** ${summaries.findLast(Boolean)} */\n  ${symbol.name}(args: ${this.type(args, '  ')}): ${this.type(result, '  ')}\n`
+      return `  /** ${described[symbol.name].summary} */\n  ${symbol.name}(args: ${this.type(args, '  ')}): ${this.type(result, '  ')}\n`
     })
     return `/** ${about} */\nexport interface ${name} {\n${signatures.join('\n')}}\n`
   }
@@ -132,14 +104,18 @@ export function contractCalls(names) {
   const writer = new Writer(checker)
   const titles = names.map((name) => name[0].toUpperCase() + name.slice(1))
   const firstExport = (file) => checker.getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(file)))[0]
+  const definitionIn = (file) => {
+    const type = checker.getTypeOfSymbol(firstExport(file))
+    // A contract with several versions is a function of its rules.
+    return type.getCallSignatures()[0]?.getReturnType() ?? type
+  }
   const interfaces = files.flatMap((versions, i) => {
     const member = (name) =>
-      versions
-        .flatMap((file) => checker.getTypeOfSymbol(firstExport(file)).getProperty(name) ?? [])
-        .map((it) => checker.getTypeOfSymbol(it))
+      versions.flatMap((file) => definitionIn(file).getProperty(name) ?? []).map((it) => checker.getTypeOfSymbol(it))
+    const { methods, queries } = BUILT_IN_CONTRACTS.findLast((it) => it.name === names[i])
     return [
-      writer.calls(`${titles[i]}Methods`, `Methods of the contract \`${names[i]}\`.`, member('methods')),
-      writer.calls(`${titles[i]}Queries`, `Queries of the contract \`${names[i]}\`.`, member('queries')),
+      writer.calls(`${titles[i]}Methods`, `Methods of the contract \`${names[i]}\`.`, member('methods'), methods),
+      writer.calls(`${titles[i]}Queries`, `Queries of the contract \`${names[i]}\`.`, member('queries'), queries),
     ]
   })
   const imports = [...writer.imports].map(([name, path]) => `import type { ${name} } from '${path}'\n`)

@@ -8,64 +8,34 @@ import { newestVersions } from './engine/next-version.ts'
 import { declarationHash } from './engine/registry.ts'
 import { createEngine } from './engine/runtime.ts'
 import type { DeployedCode, SystemContracts } from './engine/system-contracts.ts'
-import { fuel } from './fuel/contract.ts'
-import { fuel11 } from './fuel/v1-1/contract.ts'
-import { fuel12 } from './fuel/v1-2/contract.ts'
-import { fuel13 } from './fuel/v1-3/contract.ts'
-import { governance } from './governance/contract.ts'
-import { contractSettings, contractVersions } from './governance/records.ts'
-import { governance23 } from './governance/v2-3/contract.ts'
-import { governance24 } from './governance/v2-4/contract.ts'
-import { governance25 } from './governance/v2-5/contract.ts'
-import { identity } from './identity/contract.ts'
-import { memberKeys, organizations } from './identity/records.ts'
-import { logbook } from './logbook/contract.ts'
-import { measuring } from './measuring/contract.ts'
-import { measuring11 } from './measuring/v1-1/contract.ts'
-import { measuring12 } from './measuring/v1-2/contract.ts'
-import { measuring13 } from './measuring/v1-3/contract.ts'
-import { measuring14 } from './measuring/v1-4/contract.ts'
-import { measuring15 } from './measuring/v1-5/contract.ts'
-import { pki } from './pki/contract.ts'
-import { pki21 } from './pki/v2-1/contract.ts'
-import { pki22 } from './pki/v2-2/contract.ts'
-import { pki23 } from './pki/v2-3/contract.ts'
-import { pki24 } from './pki/v2-4/contract.ts'
-import { privacy } from './privacy/contract.ts'
+import { FUEL_VERSIONS } from './fuel/index.ts'
+import { GOVERNANCE_VERSIONS } from './governance/index.ts'
+import { contractSettings, contractVersions, GOVERNANCE } from './governance/model.ts'
+import { identity } from './identity/index.ts'
+import { memberKeys, organizations } from './identity/model.ts'
+import { logbook } from './logbook/index.ts'
+import { MEASURING_VERSIONS } from './measuring/index.ts'
+import { PKI_VERSIONS } from './pki/index.ts'
+import { privacy } from './privacy/index.ts'
 import { refuseTakenNames, takenNames } from './taken-names.ts'
 
 /**
- * The built-in contracts with all their versions, oldest first. The first seven entries are from release 0.1.0.
- * Networks founded with that release hashed them in this order, so later versions and contracts are appended.
+ * The built-in contracts with all their versions, oldest first. Networks founded with release 0.1.0 hashed the first
+ * seven contracts in this order, so later ones are appended.
  */
 export const BUILT_IN_CONTRACTS: readonly Contract[] = [
-  fuel,
-  governance,
+  ...FUEL_VERSIONS,
+  ...GOVERNANCE_VERSIONS,
   identity,
   logbook,
-  measuring,
-  pki,
+  ...MEASURING_VERSIONS,
+  ...PKI_VERSIONS,
   privacy,
-  pki21,
-  pki22,
-  governance23,
-  fuel11,
-  governance24,
-  measuring11,
-  fuel12,
-  measuring12,
-  governance25,
-  measuring13,
-  measuring14,
-  fuel13,
-  pki23,
-  measuring15,
-  pki24,
 ]
 
 const SYSTEM: Omit<SystemContracts, 'deployed'> = {
   identity: { contract: identity.name, organizations, keys: memberKeys, addingKeys: ['enroll', 'rotate'] },
-  governance: { contract: governance.name, settings: contractSettings, versions: contractVersions },
+  governance: { contract: GOVERNANCE, settings: contractSettings, versions: contractVersions },
 }
 
 /**

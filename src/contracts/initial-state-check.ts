@@ -6,7 +6,7 @@ import { faultText, NotCanonical } from './engine/canonical.ts'
 import { addedState } from './engine/initial-state.ts'
 import { AgreedFault, ContractMistake } from './engine/mistakes.ts'
 import { runDirectly } from './engine/registry.ts'
-import type { Deployment } from './governance/v2-4/records.ts'
+import type { Deployment } from './governance/model.ts'
 
 /**
  * Predicts the outcome of a built contract's `genesis` on the replicas. If `genesis` fails there, the contract starts

@@ -6,9 +6,9 @@ import type { Genesis, Transaction } from '../protocol/types/index.ts'
 import { createRuntime } from './built-in.ts'
 import { encodeCanonical } from './engine/canonical.ts'
 import { hashText } from './engine/text.ts'
-import { identity } from './identity/contract.ts'
-import { logbook } from './logbook/contract.ts'
-import { ALGORITHMS } from './measuring/algorithms.ts'
+import { identity } from './identity/index.ts'
+import { logbook } from './logbook/index.ts'
+import { ALGORITHMS } from './measuring/model.ts'
 
 /**
  * A known-answer test: a block whose receipts are fixed. A replica runs it to check its JavaScript engine and its

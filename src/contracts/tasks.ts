@@ -1,7 +1,7 @@
 import type { Contract, Task } from './engine/contract.ts'
-import { isCommitSigned, judgeDeclaration } from './fuel/tasks.ts'
-import { evaluateMeasurement } from './measuring/evaluation.ts'
-import { examineAnyRecord, examineIsoTimedRecord, examineKey, examineRecord } from './pki/tasks.ts'
+import { isCommitSigned, judgeDeclaration } from './fuel/model.ts'
+import { evaluateMeasurement } from './measuring/model.ts'
+import { examineAnyRecord, examineIsoTimedRecord, examineKey, examineRecord } from './pki/model.ts'
 
 /**
  * The built-in contracts' tasks. They are listed separately, because loading the whole contracts would take a worker

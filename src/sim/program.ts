@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
-import { OBSERVERS_MAX } from '../contracts/governance/v2-5/observers.ts'
+import { OBSERVERS_MAX } from '../contracts/governance/model.ts'
 import { LIMITS } from '../protocol/types/index.ts'
 import { STRATEGIES } from './adversary/strategies.ts'
 import { faultText } from './faults/fault.ts'

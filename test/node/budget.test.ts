@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { logbook } from '../../src/contracts/logbook/contract.ts'
+import { logbook } from '../../src/contracts/logbook/index.ts'
 import { inProcess } from '../cli/support.ts'
 import { avoidMidnight } from '../support/midnight.ts'
 import { soleNode } from '../support/real-network.ts'

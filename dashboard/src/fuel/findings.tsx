@@ -5,7 +5,7 @@ import type {
   StationInspection,
   StationVerdict,
   SurveyResult,
-} from '../../../src/contracts/fuel/v1-1/records.ts'
+} from '../../../src/contracts/fuel/model.ts'
 import { formatDate, formatNumber, formatPpm, withFuelCoverage } from '../format.ts'
 import { nameOf } from '../names.ts'
 import { Mark } from '../parts/mark.tsx'

@@ -1,4 +1,4 @@
-import type { DispenserFinding } from '../../../src/contracts/fuel/records.ts'
+import type { DispenserFinding } from '../../../src/contracts/fuel/model.ts'
 import { formatPpm, withFuelCoverage } from '../format.ts'
 import { Plot } from '../parts/plot.tsx'
 import { t } from '../texts.ts'

@@ -1,5 +1,5 @@
 import { type PumpInstrument, pumpInstruments } from '../../../src/apps/fuel/browser.ts'
-import type { JudgedStation } from '../../../src/contracts/fuel/v1-1/queries.ts'
+import type { JudgedStation } from '../../../src/contracts/fuel/model.ts'
 import { InstrumentLink, legalColumn } from '../instrument/columns.tsx'
 import { readRegister } from '../instrument/register.ts'
 import { RECOUNT_MS, useCurrent } from '../live.ts'

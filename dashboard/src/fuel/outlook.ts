@@ -1,4 +1,4 @@
-import type { DispenserFinding, DispenserVerdict } from '../../../src/contracts/fuel/records.ts'
+import type { DispenserFinding, DispenserVerdict } from '../../../src/contracts/fuel/model.ts'
 import { type Effects, effectsOf, judgeReadings, type Reading, type Series, type Vehicle } from './readings.ts'
 import type { RegionData } from './region.ts'
 

@@ -1,4 +1,4 @@
-import { type DispenserFinding, type DispenserVerdict, findingGroups } from '../../../src/contracts/fuel/records.ts'
+import { type DispenserFinding, type DispenserVerdict, findingGroups } from '../../../src/contracts/fuel/model.ts'
 import { useAddress } from '../address.ts'
 import { formatOdds, formatPpm, withFuelCoverage } from '../format.ts'
 import { percentField, stateColumn } from '../parts/cells.tsx'

@@ -1,10 +1,15 @@
-import { type Judgement, judge } from '../../../src/contracts/fuel/judge.ts'
-import { readingsOf } from '../../../src/contracts/fuel/reading.ts'
-import { type HeadRecord, heads, pages, READING_WIDTH } from '../../../src/contracts/fuel/records.ts'
-import { fitEffects } from '../../../src/contracts/fuel/statistics/fit.ts'
-import { lnRatioPpm } from '../../../src/contracts/fuel/statistics/integers.ts'
-import type { Anchor } from '../../../src/contracts/fuel/statistics/level.ts'
-import type { Readings } from '../../../src/contracts/fuel/statistics/readings.ts'
+import type { Anchor, Readings } from '../../../src/contracts/fuel/model.ts'
+import {
+  fitEffects,
+  type HeadRecord,
+  heads,
+  type Judgement,
+  judge,
+  lnRatioPpm,
+  pages,
+  READING_WIDTH,
+  readingsOf,
+} from '../../../src/contracts/fuel/model.ts'
 import { entries } from '../replica.ts'
 import type { Dispenser, RegionData } from './region.ts'
 

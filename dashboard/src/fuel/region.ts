@@ -5,7 +5,7 @@ import type {
   DispenserRecord,
   FindingsRecord,
   RegionRecord,
-} from '../../../src/contracts/fuel/records.ts'
+} from '../../../src/contracts/fuel/model.ts'
 import { allValues, entries, query } from '../replica.ts'
 
 export interface RegionRow {

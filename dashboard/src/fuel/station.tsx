@@ -8,7 +8,7 @@ import {
   statusOf,
   worseLately,
 } from '../../../src/apps/fuel/browser.ts'
-import type { JudgedStation } from '../../../src/contracts/fuel/v1-1/queries.ts'
+import type { JudgedStation } from '../../../src/contracts/fuel/model.ts'
 import { formatDate, formatPpm, formatTime, withFuelCoverage } from '../format.ts'
 import { Card } from '../parts/card.tsx'
 import { Fields } from '../parts/fields.tsx'

@@ -1,5 +1,5 @@
 import { approvalStatus } from '../../../src/apps/meters/browser.ts'
-import type { ApprovalRecord } from '../../../src/contracts/pki/records.ts'
+import type { ApprovalRecord } from '../../../src/contracts/pki/model.ts'
 import { APPROVALS, byWithdrawal } from '../instrument/approvals.tsx'
 import { approvalText } from '../parts/approval.tsx'
 import { entries } from '../replica.ts'

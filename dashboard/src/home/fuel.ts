@@ -1,10 +1,14 @@
 import { deviationOf, hiddenPumps } from '../../../src/apps/fuel/browser.ts'
 import type { QueryResult } from '../../../src/client/calls/typed.ts'
-import type { AnalysisRecord, DispenserRecord, RegionRecord } from '../../../src/contracts/fuel/records.ts'
-import type { JudgedStation } from '../../../src/contracts/fuel/v1-1/queries.ts'
-import type { StationEvidence, StationRegister } from '../../../src/contracts/fuel/v1-1/records.ts'
-import { failedUntilMs } from '../../../src/contracts/fuel/v1-2/judge.ts'
-import { judged } from '../../../src/contracts/fuel/v1-3/judge.ts'
+import type {
+  AnalysisRecord,
+  DispenserRecord,
+  JudgedStation,
+  RegionRecord,
+  StationEvidence,
+  StationRegister,
+} from '../../../src/contracts/fuel/model.ts'
+import { failedUntilMs, judged } from '../../../src/contracts/fuel/model.ts'
 import { withFilters } from '../address.ts'
 import { isoTime } from '../csv.ts'
 import { formatDate, withFuelCoverage } from '../format.ts'

@@ -1,5 +1,5 @@
 import { approvalStatus } from '../../../src/apps/meters/browser.ts'
-import type { ApprovalRecord } from '../../../src/contracts/pki/records.ts'
+import type { ApprovalRecord } from '../../../src/contracts/pki/model.ts'
 import { useAddress } from '../address.ts'
 import { useData } from '../live.ts'
 import { ApprovalLink, ApprovalMark } from '../parts/approval.tsx'

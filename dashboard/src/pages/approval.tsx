@@ -4,7 +4,7 @@ import {
   approvalStatus,
   instrumentsOfApproval,
 } from '../../../src/apps/meters/browser.ts'
-import type { ApprovalRecord } from '../../../src/contracts/pki/records.ts'
+import type { ApprovalRecord } from '../../../src/contracts/pki/model.ts'
 import { isoTime } from '../csv.ts'
 import { formatLastDay, formatNumber } from '../format.ts'
 import { InstrumentLink } from '../instrument/columns.tsx'

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact'
-import type { StationRegister } from '../../../src/contracts/fuel/v1-1/records.ts'
+import type { StationRegister } from '../../../src/contracts/fuel/model.ts'
 import { useAddress, withFilters } from '../address.ts'
 import { Refuels } from '../fuel/refuels.tsx'
 import { Stations } from '../fuel/stations.tsx'

@@ -1,6 +1,6 @@
 import { listLog } from '../../../src/apps/logbook/index.ts'
 import type { QueryResult } from '../../../src/client/calls/typed.ts'
-import { type ChainRecord, logbookKeys } from '../../../src/contracts/logbook/records.ts'
+import { type ChainRecord, logbookKeys } from '../../../src/contracts/logbook/model.ts'
 import type { QuantityText } from '../../../src/metrology/formats/frozen/quantity.ts'
 import { filtered, useAddress } from '../address.ts'
 import type { CsvFields } from '../csv.ts'

@@ -1,8 +1,12 @@
 import { measuringLog } from '../../../src/apps/measuring/browser.ts'
 import { type ChainedEvent, eventsOfChain } from '../../../src/client/reads/event-chain.ts'
-import { measuringKeys, type SoftwareRecord, type SystemRecord } from '../../../src/contracts/measuring/records.ts'
-import { isProgram } from '../../../src/contracts/measuring/v1-2/records.ts'
-import { retiredParametersOf } from '../../../src/contracts/measuring/v1-5/records.ts'
+import {
+  isProgram,
+  measuringKeys,
+  retiredParametersOf,
+  type SoftwareRecord,
+  type SystemRecord,
+} from '../../../src/contracts/measuring/model.ts'
 import { filtered, useAddress } from '../address.ts'
 import {
   type Attestable,

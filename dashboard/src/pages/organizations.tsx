@@ -1,4 +1,4 @@
-import type { OrganizationRecord } from '../../../src/contracts/identity/records.ts'
+import type { OrganizationRecord } from '../../../src/contracts/identity/model.ts'
 import { isoTime } from '../csv.ts'
 import { formatTime } from '../format.ts'
 import { Card } from '../parts/card.tsx'

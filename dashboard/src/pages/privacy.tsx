@@ -1,6 +1,6 @@
 import { fromDigits, verifyOpening } from '../../../src/base/crypto/paillier.ts'
-import type { CohortRecord, PaillierKeyRecord } from '../../../src/contracts/privacy/records.ts'
-import { privacyKeys } from '../../../src/contracts/privacy/records.ts'
+import type { CohortRecord, PaillierKeyRecord } from '../../../src/contracts/privacy/model.ts'
+import { privacyKeys } from '../../../src/contracts/privacy/model.ts'
 import { unitSymbol } from '../../../src/metrology/formats/quantity-text.ts'
 import { filtered, useAddress } from '../address.ts'
 import { decimalField } from '../csv.ts'

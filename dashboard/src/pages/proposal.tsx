@@ -1,4 +1,4 @@
-import { governanceKeys } from '../../../src/contracts/governance/records.ts'
+import { governanceKeys } from '../../../src/contracts/governance/model.ts'
 import { formatTime } from '../format.ts'
 import { type Live, useCurrent } from '../live.ts'
 import { nameOf } from '../names.ts'

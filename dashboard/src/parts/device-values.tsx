@@ -1,10 +1,11 @@
-import { measuringKeys, type SystemRecord } from '../../../src/contracts/measuring/records.ts'
 import {
   type Calibration,
   type CalibrationRecord,
   type DeviceValues,
   deviceValuesKey,
-} from '../../../src/contracts/measuring/v1-3/records.ts'
+  measuringKeys,
+  type SystemRecord,
+} from '../../../src/contracts/measuring/model.ts'
 import { formatDecimal } from '../format.ts'
 import { useCurrent } from '../live.ts'
 import { verifyingClient } from '../proofs.ts'

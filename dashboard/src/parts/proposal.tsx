@@ -10,7 +10,7 @@ import {
   phraseText,
 } from '../../../src/apps/proposals/index.ts'
 import { escaped } from '../../../src/base/visible-text.ts'
-import { governanceKeys, type ProposalRecord, type RegisterRecord } from '../../../src/contracts/governance/records.ts'
+import { governanceKeys, type ProposalRecord, type RegisterRecord } from '../../../src/contracts/governance/model.ts'
 import type { NodeStatus } from '../../../src/node/api/responses.ts'
 import { formatTime } from '../format.ts'
 import { useCurrent, useData } from '../live.ts'

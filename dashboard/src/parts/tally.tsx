@@ -1,5 +1,5 @@
 import type { AuditEntry } from '../../../src/contracts/engine/audit.ts'
-import type { ProposalRecord, ViewRecord } from '../../../src/contracts/governance/records.ts'
+import type { ProposalRecord, ViewRecord } from '../../../src/contracts/governance/model.ts'
 import { quorumOf } from '../../../src/protocol/types/quorum.ts'
 import { nameOf } from '../names.ts'
 import { entries, query } from '../replica.ts'

@@ -1,4 +1,4 @@
-import type { ApprovalRecord } from '../../../src/contracts/pki/records.ts'
+import type { ApprovalRecord } from '../../../src/contracts/pki/model.ts'
 import type { NodeStatus } from '../../../src/node/api/responses.ts'
 import { stateAddress } from '../address.ts'
 import { entries, get } from '../replica.ts'

@@ -1,5 +1,5 @@
 import type { QueryResult } from '../../../src/client/calls/typed.ts'
-import type { StationListing, StationRegister } from '../../../src/contracts/fuel/v1-1/records.ts'
+import type { StationListing, StationRegister } from '../../../src/contracts/fuel/model.ts'
 import { withFilters } from '../address.ts'
 import { entries, query } from '../replica.ts'
 import { t } from '../texts.ts'

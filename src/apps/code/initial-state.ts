@@ -1,6 +1,6 @@
 import { EtalonError } from '../../base/errors.ts'
 import type { CoreClient } from '../../client/index.ts'
-import { GOVERNANCE } from '../../contracts/governance/records.ts'
+import { GOVERNANCE } from '../../contracts/governance/model.ts'
 import { assertInitialState, runsGenesis } from '../../contracts/initial-state-check.ts'
 import { SandboxFailed } from '../../contracts/sandbox/faults.ts'
 import { TestNetwork } from '../../contracts/test-network.ts'

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Random } from '../../base/random.ts'
-import { monthNumber, monthStartMs } from '../../contracts/fuel/v1-1/months.ts'
+import { monthNumber, monthStartMs } from '../../contracts/fuel/model.ts'
 import {
   defaultPathOf,
   type InventedFleet,

@@ -2,7 +2,7 @@ import { toHex } from '../../base/bytes.ts'
 import { nativeSuite } from '../../base/crypto/native.ts'
 import type { CryptoSuite } from '../../base/crypto/suite.ts'
 import { EtalonError } from '../../base/errors.ts'
-import { DeploymentHistory } from '../../contracts/governance/deployment-history.ts'
+import { DeploymentHistory } from '../../contracts/governance/model.ts'
 import { type ContractsInForce, type Runtime, StateUnreadable } from '../../contracts/index.ts'
 import {
   batchStatement,

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto'
-import { qualityOf, quantityOf, readingsOf } from '../../contracts/pki/verdicts.ts'
+import { qualityOf, quantityOf, readingsOf } from '../../contracts/pki/model.ts'
 import { isProblem } from '../../metrology/formats/frozen/problem.ts'
 import { judgeInAllZones } from '../../metrology/rules/pki/batch-verdict.ts'
 import { assess, type SeriesState } from '../../metrology/rules/pki/findings/findings.ts'

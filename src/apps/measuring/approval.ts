@@ -1,8 +1,8 @@
 import { nativeSuite } from '../../base/crypto/native.ts'
 import { EtalonError } from '../../base/errors.ts'
 import { type CoreClient, type LightClient, readStateFile, type VerifiedState } from '../../client/index.ts'
-import type { Finding } from '../../contracts/measuring/evaluation.ts'
-import { measuringKeys, type SoftwareRecord } from '../../contracts/measuring/records.ts'
+import type { Finding } from '../../contracts/measuring/model.ts'
+import { measuringKeys, type SoftwareRecord } from '../../contracts/measuring/model.ts'
 import { readTextFile } from '../../node/files/whole-file.ts'
 import type { Height } from '../../protocol/types/index.ts'
 

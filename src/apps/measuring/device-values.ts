@@ -1,10 +1,16 @@
 import type { CoreClient } from '../../client/index.ts'
 import type { Json, StateView } from '../../contracts/engine/contract.ts'
-import { makers, type SoftwareRecord, type SystemRecord } from '../../contracts/measuring/records.ts'
-import { lastCounters } from '../../contracts/measuring/v1-1/systems.ts'
-import type { DeviceValues } from '../../contracts/measuring/v1-3/records.ts'
-import { type Revision, timelinesOf, valuesAt } from '../../contracts/measuring/v1-4/revisions.ts'
-import { ignoredValuesAt } from '../../contracts/measuring/v1-5/ignored-values.ts'
+import type { DeviceValues } from '../../contracts/measuring/model.ts'
+import {
+  ignoredValuesAt,
+  lastCounters,
+  makers,
+  type Revision,
+  type SoftwareRecord,
+  type SystemRecord,
+  timelinesOf,
+  valuesAt,
+} from '../../contracts/measuring/model.ts'
 import type { Height } from '../../protocol/types/index.ts'
 
 /** Reads device parameters and their values from the ledger, to find those that do not apply as a user might expect. */

@@ -5,10 +5,14 @@ import { encodingOf } from '../../base/file-text.ts'
 import { MIB } from '../../base/units.ts'
 import { encodeCanonical } from '../../contracts/engine/canonical.ts'
 import type { Json } from '../../contracts/engine/contract.ts'
-import { parseObject } from '../../contracts/measuring/v1-1/run.ts'
-import { kindOfFile } from '../../contracts/measuring/v1-2/files.ts'
-import { PROGRAM_BYTES_MAX, type ProgramKind } from '../../contracts/measuring/v1-2/records.ts'
-import { NEWEST_PROFILE, type Profile } from '../../contracts/measuring/v1-3/records.ts'
+import {
+  kindOfFile,
+  NEWEST_PROFILE,
+  PROGRAM_BYTES_MAX,
+  type Profile,
+  type ProgramKind,
+  parseObject,
+} from '../../contracts/measuring/model.ts'
 import { remedyOf } from '../../contracts/remedies.ts'
 import { ATTESTATION_DEFAULTS } from '../../node/api/attester.ts'
 import { readBinaryFile } from '../../node/files/whole-file.ts'

@@ -2,8 +2,7 @@ import { toHex } from '../../base/bytes.ts'
 import { nobleSuite } from '../../base/crypto/noble.ts'
 import { EtalonError } from '../../base/errors.ts'
 import type { CoreClient } from '../../client/index.ts'
-import { joinParts } from '../../contracts/measuring/v1-2/files.ts'
-import { type FileRecord, fileParts, files, partCount } from '../../contracts/measuring/v1-2/records.ts'
+import { type FileRecord, fileParts, files, joinParts, partCount } from '../../contracts/measuring/model.ts'
 import type { Digest } from '../../protocol/types/index.ts'
 
 /** The number of file parts that are read or uploaded concurrently. */

@@ -1,5 +1,5 @@
 import { encodeCanonical } from '../../contracts/engine/canonical.ts'
-import type { DeviceParameter } from '../../contracts/measuring/v1-3/records.ts'
+import type { DeviceParameter } from '../../contracts/measuring/model.ts'
 import type { ProgramRun } from './attestation/program-process.ts'
 import { type ProgramFile, parametersArgument, runProgram } from './programs.ts'
 import type { Vector } from './vectors.ts'

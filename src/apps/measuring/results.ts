@@ -7,13 +7,18 @@ import type { LightClient } from '../../client/index.ts'
 import type { Json } from '../../contracts/engine/contract.ts'
 import { parametersHash } from '../../contracts/engine/settings.ts'
 import { hashText } from '../../contracts/engine/text.ts'
-import { ALGORITHMS } from '../../contracts/measuring/algorithms.ts'
-import { type Evaluated, evaluateMeasurement, type Finding, inputHash } from '../../contracts/measuring/evaluation.ts'
-import { isCode, measuringKeys, type SoftwareRecord } from '../../contracts/measuring/records.ts'
-import type { Origin } from '../../contracts/measuring/v1-1/origin.ts'
-import { evaluateCode } from '../../contracts/measuring/v1-1/run.ts'
-import type { Attestation } from '../../contracts/measuring/v1-2/records.ts'
-import type { Calibration } from '../../contracts/measuring/v1-3/records.ts'
+import type { Attestation, Calibration, Origin } from '../../contracts/measuring/model.ts'
+import {
+  ALGORITHMS,
+  type Evaluated,
+  evaluateCode,
+  evaluateMeasurement,
+  type Finding,
+  inputHash,
+  isCode,
+  measuringKeys,
+  type SoftwareRecord,
+} from '../../contracts/measuring/model.ts'
 import { readTextFile } from '../../node/files/whole-file.ts'
 import type { Seal } from '../../sealed/seals.ts'
 import { provenCode } from '../code/index.ts'

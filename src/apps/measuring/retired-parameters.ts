@@ -1,8 +1,11 @@
 import { EtalonError, usage } from '../../base/errors.ts'
 import type { CoreClient } from '../../client/index.ts'
-import { type SoftwareRecord, softwareVersions } from '../../contracts/measuring/records.ts'
-import { deviceParametersOf } from '../../contracts/measuring/v1-3/records.ts'
-import { retiredParametersOf } from '../../contracts/measuring/v1-5/records.ts'
+import {
+  deviceParametersOf,
+  retiredParametersOf,
+  type SoftwareRecord,
+  softwareVersions,
+} from '../../contracts/measuring/model.ts'
 import type { Say } from '../common/progress.ts'
 import { entriesUnder, SEARCHED_MAX } from './device-values.ts'
 

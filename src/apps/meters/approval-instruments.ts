@@ -1,7 +1,7 @@
 import { EtalonError } from '../../base/errors.ts'
 import type { CoreClient } from '../../client/index.ts'
 import { PAGE_MAX } from '../../contracts/engine/argument-types.ts'
-import type { ApprovalRecord } from '../../contracts/pki/records.ts'
+import type { ApprovalRecord } from '../../contracts/pki/model.ts'
 import { defaultKey, standingOf } from '../../metrology/rules/pki/key-status.ts'
 import { verifiedUntilMs } from '../../metrology/rules/pki/legal-life.ts'
 import type { Height, TimeMs } from '../../protocol/types/index.ts'

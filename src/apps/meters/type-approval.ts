@@ -1,7 +1,7 @@
 import { EtalonError } from '../../base/errors.ts'
 import { timeText } from '../../base/time-text.ts'
 import type { CoreClient } from '../../client/index.ts'
-import type { ApprovalRecord } from '../../contracts/pki/records.ts'
+import type { ApprovalRecord } from '../../contracts/pki/model.ts'
 import type { Height, TimeMs } from '../../protocol/types/index.ts'
 import type { UncheckedApproval } from '../records/index.ts'
 

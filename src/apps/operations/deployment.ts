@@ -1,8 +1,14 @@
 import { EtalonError } from '../../base/errors.ts'
 import type { CoreClient } from '../../client/index.ts'
 import { compareVersions } from '../../contracts/engine/next-version.ts'
-import { type Change, GOVERNANCE, governanceKeys, type ProposalRecord } from '../../contracts/governance/records.ts'
-import { type Deployment, deployments } from '../../contracts/governance/v2-4/records.ts'
+import {
+  type Change,
+  type Deployment,
+  deployments,
+  GOVERNANCE,
+  governanceKeys,
+  type ProposalRecord,
+} from '../../contracts/governance/model.ts'
 import { adminOf, type CodeChange, deployByVotes, upload } from '../../node/governance/deploy-by-votes.ts'
 import type { Digest } from '../../protocol/types/index.ts'
 import { type CodeFile, checkInitialState, provenCode } from '../code/index.ts'

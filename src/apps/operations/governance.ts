@@ -1,8 +1,7 @@
 import type { CoreClient } from '../../client/index.ts'
 import { PAGE_MAX } from '../../contracts/engine/argument-types.ts'
-import { contractVersions, GOVERNANCE, type VersionsRecord } from '../../contracts/governance/records.ts'
-import { isInForce } from '../../contracts/governance/version-in-force.ts'
-import type { MemberRecord } from '../../contracts/identity/records.ts'
+import { contractVersions, GOVERNANCE, isInForce, type VersionsRecord } from '../../contracts/governance/model.ts'
+import type { MemberRecord } from '../../contracts/identity/model.ts'
 
 /** Reads a network's organizations, members and contract versions. */
 

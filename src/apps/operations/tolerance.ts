@@ -1,5 +1,5 @@
 import type { CoreClient } from '../../client/index.ts'
-import type { Change, ReplicaRecord } from '../../contracts/governance/records.ts'
+import type { Change, ReplicaRecord } from '../../contracts/governance/model.ts'
 import type { NodeStatus } from '../../node/api/responses.ts'
 import { quorumOf } from '../../protocol/types/quorum.ts'
 import type { Say } from '../common/progress.ts'

@@ -1,6 +1,6 @@
 import { DAY_MS } from '../../base/units.ts'
-import type { Change, NewAdmin, ReplicaRecord } from '../../contracts/governance/records.ts'
-import { observerChangeOf } from '../../contracts/governance/v2-5/records.ts'
+import type { Change, NewAdmin, ReplicaRecord } from '../../contracts/governance/model.ts'
+import { observerChangeOf } from '../../contracts/governance/model.ts'
 import type { Facts } from './facts.ts'
 import { type Phrase, type PhraseValue, phrase } from './phrases.ts'
 import { defaultSettings, valuesChanged, valuesSet } from './settings-changes.ts'

@@ -1,8 +1,6 @@
 import type { Json } from '../../contracts/engine/contract.ts'
-import type { VersionsRecord, ViewRecord } from '../../contracts/governance/records.ts'
-import type { Takeover } from '../../contracts/governance/v2-4/records.ts'
-import type { ObserverRecord } from '../../contracts/governance/v2-5/records.ts'
-import type { OrganizationRecord } from '../../contracts/identity/records.ts'
+import type { ObserverRecord, Takeover, VersionsRecord, ViewRecord } from '../../contracts/governance/model.ts'
+import type { OrganizationRecord } from '../../contracts/identity/model.ts'
 
 /** The part of the current state that a proposal would change. */
 export interface Facts {

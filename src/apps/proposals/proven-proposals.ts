@@ -4,17 +4,21 @@ import {
   type Change,
   contractSettings,
   contractVersions,
+  type Deployment,
+  deployments,
   GOVERNANCE,
   governanceKeys,
+  type ObserverRecord,
+  observerList,
   type ParametersRecord,
   type ProposalRecord,
   type RegisterRecord,
+  type Takeover,
+  takeovers,
   type VersionsRecord,
   type ViewRecord,
-} from '../../contracts/governance/records.ts'
-import { type Deployment, deployments, type Takeover, takeovers } from '../../contracts/governance/v2-4/records.ts'
-import { type ObserverRecord, observerList } from '../../contracts/governance/v2-5/records.ts'
-import { IDENTITY, type OrganizationRecord, organizations } from '../../contracts/identity/records.ts'
+} from '../../contracts/governance/model.ts'
+import { IDENTITY, type OrganizationRecord, organizations } from '../../contracts/identity/model.ts'
 import type { Height } from '../../protocol/types/index.ts'
 import { readEach } from '../common/read-each.ts'
 import type { ContractFacts, Facts } from './facts.ts'

@@ -1,5 +1,5 @@
-import type { Change } from '../../contracts/governance/records.ts'
-import { observerChangeOf } from '../../contracts/governance/v2-5/records.ts'
+import type { Change } from '../../contracts/governance/model.ts'
+import { observerChangeOf } from '../../contracts/governance/model.ts'
 import { type Phrase, type PhraseValue, phrase } from './phrases.ts'
 
 /** The fields of each kind of change that this release can show. */

@@ -23,7 +23,7 @@ import {
 import { defined } from '../../base/defined.ts'
 import { EtalonError } from '../../base/errors.ts'
 import type { CodeRun, DebugOptions } from '../../contracts/debug/observer.ts'
-import { INPUTS_LENGTH_MAX } from '../../contracts/measuring/v1-1/systems.ts'
+import { INPUTS_LENGTH_MAX } from '../../contracts/measuring/model.ts'
 import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.ts'
 import { command } from '../command.ts'
 import { readJsonOrFile } from '../options/arguments.ts'

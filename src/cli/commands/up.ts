@@ -15,7 +15,7 @@ import {
   surveyScene,
 } from '../../apps/demo/index.ts'
 import { compare, finalizedHeight, SETTLE_MS } from '../../apps/operations/index.ts'
-import { OBSERVERS_MAX } from '../../contracts/governance/v2-5/observers.ts'
+import { OBSERVERS_MAX } from '../../contracts/governance/model.ts'
 import { type ClusterReplica, LocalCluster } from '../../node/cluster/local-cluster.ts'
 import { earlierObservers } from '../../node/cluster/local-observers.ts'
 import { claimPorts } from '../../node/cluster/local-ports.ts'

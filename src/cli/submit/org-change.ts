@@ -1,7 +1,7 @@
 import type { ProposedChange } from '../../apps/operations/index.ts'
 import { phrase, phraseText, summaryOf } from '../../apps/proposals/index.ts'
 import { timeText } from '../../base/time-text.ts'
-import type { Takeover } from '../../contracts/governance/v2-4/records.ts'
+import type { Takeover } from '../../contracts/governance/model.ts'
 import { boundsText } from '../text/bounds-text.ts'
 
 /** Largest proposal number. */

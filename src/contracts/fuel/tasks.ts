@@ -2,7 +2,7 @@ import { fromHex, utf8 } from '../../base/bytes.ts'
 import type { CryptoSuite } from '../../base/crypto/suite.ts'
 import { commitStatement, declarationStatement } from '../../metrology/rules/fuel/statements.ts'
 import { type CryptographicVerdict, checkText } from '../../metrology/rules/pki/signed-record.ts'
-import type { SigningKey } from '../pki/tasks.ts'
+import type { SigningKey } from '../pki/model.ts'
 
 /** The contract's tasks: signature checks that depend only on the arguments and a key. */
 

@@ -837,7 +837,7 @@ export interface LogbookQueries {
 
 /** Methods of the contract `measuring`. */
 export interface MeasuringMethods {
-  /** Proposes a version of legally relevant software: a built-in algorithm and its parameters. */
+  /** Proposes a version of legally relevant software: a built-in algorithm and its parameters. It may ignore stored values only of its `retiredParameters`. */
   propose(args: {
     readonly certificate: string
     readonly software: string
@@ -919,7 +919,7 @@ export interface MeasuringMethods {
     readonly approvalsNeeded: number
   }
 
-  /** Withdraws a version. It cannot be used for new measurements, but its results stay reproducible. */
+  /** Withdraws a version. It cannot be used for new measurements, but its results stay reproducible. A manufacturer can withdraw its own pending proposal. */
   withdraw(args: { readonly software: string; readonly version: string; readonly reason: string }): {
     readonly software: string
     readonly version: string
@@ -1026,7 +1026,7 @@ export interface MeasuringMethods {
     readonly isComplete: boolean
   }
 
-  /** Proposes a version whose algorithm is an uploaded code file. Its parameters are a JSON object, encoded as a string. */
+  /** Proposes a version whose algorithm is an uploaded code file. Its parameters are a JSON object, encoded as a string. It may ignore stored values only of its `retiredParameters`. */
   proposeCode(args: {
     readonly certificate: string
     readonly software: string
@@ -1181,7 +1181,7 @@ export interface MeasuringMethods {
     readonly kind: 'js' | 'wasi' | null
   }
 
-  /** Proposes a version whose algorithm is an uploaded program, with its profile, device parameters, test vectors and the hash of its source archive. */
+  /** Proposes a version whose algorithm is an uploaded program, with its profile, device parameters, test vectors and the hash of its source archive. It may ignore stored values only of its `retiredParameters`. */
   proposeProgram(args: {
     readonly vectors: readonly {
       readonly rawData: string
@@ -1278,7 +1278,7 @@ export interface MeasuringMethods {
         }
       }
 
-  /** Sets device values of a system's instrument, within the ranges of an approved version. The values are a JSON object, encoded as a string. */
+  /** Sets device values of a system's instrument, within the ranges of an approved version. The values are a JSON object, encoded as a string. Changing an instrument's values requires `fromCounter`, its first counter with the new ones. */
   calibrate(args: {
     readonly system: string
     readonly version: string
@@ -1844,7 +1844,7 @@ export interface PkiMethods {
     readonly untilMs: number
   }
 
-  /** Transfers an instrument to another operator, as of the block. The caller must be its operator or an NMI. */
+  /** Transfers an instrument to another operator, as of the block. The caller must be an NMI, its operator, or if it has no keys, its registrar. */
   transfer(args: { readonly instrument: string; readonly operator: string; readonly reason?: string }): {
     readonly sinceMs: number
     readonly from: string
@@ -2195,7 +2195,7 @@ export interface PkiQueries {
     readonly status: KeyStatus
   }[]
 
-  /** undefined */
+  /** The instruments that name a type approval, sorted by id. Pass `next` as `after` until it is null, even if a page is empty. Summed over all pages, `withoutApproval` counts the instruments of the same type and manufacturer that name no approval. */
   byApproval(args: { readonly approval: string; readonly limit?: number; readonly after?: string }): {
     readonly instruments: readonly {
       readonly instrument: string

@@ -3,9 +3,13 @@ import type { ProposalBounds } from '../../protocol/types/index.ts'
 import { parseArguments } from '../engine/arguments.ts'
 import { announce } from '../engine/audit.ts'
 import type { Json, MethodContext } from '../engine/contract.ts'
-import { organizationEntries } from '../identity/entries.ts'
-import { keyProblem } from '../identity/keys.ts'
-import { memberKeys, type OrganizationRecord, organizations } from '../identity/records.ts'
+import {
+  keyProblem,
+  memberKeys,
+  type OrganizationRecord,
+  organizationEntries,
+  organizations,
+} from '../identity/model.ts'
 import { changedBounds, changedReplicas, nextView } from './change-view.ts'
 import {
   asJson,

@@ -3,7 +3,7 @@ import { REPLICA_CLIENT } from '../../protocol/types/transaction.ts'
 import { Count, Hash, HeightArgument } from '../engine/argument-types.ts'
 import { type Contract, defineMethod, type Method } from '../engine/contract.ts'
 import { object } from '../engine/type.ts'
-import { GOVERNANCE, register, views } from '../governance/records.ts'
+import { GOVERNANCE, register, views } from '../governance/model.ts'
 import { ATTESTATIONS_MAX, attestations, isSameCheckpoint, STABLE_CHECKPOINTS, stableCheckpoints } from './records.ts'
 
 /** Stored ledgers depend on what this method computes, so it must never change. */

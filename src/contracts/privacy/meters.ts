@@ -2,8 +2,7 @@ import { defaultKey, statusAt } from '../../metrology/rules/pki/key-status.ts'
 import { checkText } from '../../metrology/rules/pki/signed-record.ts'
 import { contributionStatement } from '../../metrology/rules/privacy/statements.ts'
 import type { MethodContext } from '../engine/contract.ts'
-import { Instrument, Signature } from '../pki/arguments.ts'
-import { instruments } from '../pki/records.ts'
+import { Instrument, instruments, Signature } from '../pki/model.ts'
 
 /** Meters are instruments registered in the `pki` contract. */
 export const Meter = Instrument

@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify'
 import { fromUtf8 } from '../../base/bytes.ts'
-import { instruments } from '../../contracts/pki/records.ts'
+import { instruments } from '../../contracts/pki/model.ts'
 import type { InstrumentRecord } from '../../metrology/rules/pki/key-status.ts'
 import type { RouteModules } from './modules.ts'
 

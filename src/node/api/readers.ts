@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify'
 import { fromHex, fromUtf8 } from '../../base/bytes.ts'
-import { IDENTITY, type KeyRecord, memberKeys } from '../../contracts/identity/records.ts'
+import { IDENTITY, type KeyRecord, memberKeys } from '../../contracts/identity/model.ts'
 import { isValidSignature } from '../../protocol/chain/index.ts'
 import { ALL_BLOCKS, parseSignedRead, readStatement, type SignedRead } from '../../protocol/codec/signed-read.ts'
 import { expulsionOf } from '../../replica/index.ts'

@@ -1,5 +1,5 @@
 import { usage } from '../../base/errors.ts'
-import { REPLICA_ID_MAX } from '../../contracts/governance/change-arguments.ts'
+import { REPLICA_ID_MAX } from '../../contracts/governance/model.ts'
 import type { ReplicaInfo } from '../../protocol/types/index.ts'
 import { FIRST_OBSERVER_ID } from '../../protocol/types/observer.ts'
 import type { Finding } from './finding.ts'

@@ -1,5 +1,5 @@
 import { fromUtf8 } from '../../base/bytes.ts'
-import { IDENTITY, type OrganizationRecord, organizations } from '../../contracts/identity/records.ts'
+import { IDENTITY, type OrganizationRecord, organizations } from '../../contracts/identity/model.ts'
 import type { StateReader } from '../../protocol/ports.ts'
 
 /** Returns the block in which an organization was expelled, or undefined if it was not. */

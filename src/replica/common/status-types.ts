@@ -1,6 +1,5 @@
 import type { RequestCause } from '../../consensus/index.ts'
-import type { Takeover } from '../../contracts/governance/v2-4/records.ts'
-import type { WantedVersion } from '../../contracts/governance/wanted-versions.ts'
+import type { Takeover, WantedVersion } from '../../contracts/governance/model.ts'
 import type {
   Abstention,
   ContractVersion,

@@ -5,7 +5,7 @@ import {
   governanceKeys,
   scheduledView,
   type ViewRecord,
-} from '../../contracts/governance/records.ts'
+} from '../../contracts/governance/model.ts'
 import {
   isRecovery,
   linkProblem,

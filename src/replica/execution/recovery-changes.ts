@@ -5,7 +5,7 @@ import {
   type ReplicaRecord,
   usedKeyKey,
   type ViewRecord,
-} from '../../contracts/governance/records.ts'
+} from '../../contracts/governance/model.ts'
 import { canonicalBytes, type Json } from '../../contracts/index.ts'
 import type { RecoveryLink } from '../../protocol/chain/index.ts'
 import type { StateChange, StateReader } from '../../protocol/ports.ts'

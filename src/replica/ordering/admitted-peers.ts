@@ -1,6 +1,11 @@
-import { GOVERNANCE, proposals } from '../../contracts/governance/records.ts'
-import { disconnected, type ObserverRecord, observerList } from '../../contracts/governance/v2-5/records.ts'
-import { IDENTITY, organizations } from '../../contracts/identity/records.ts'
+import {
+  disconnected,
+  GOVERNANCE,
+  type ObserverRecord,
+  observerList,
+  proposals,
+} from '../../contracts/governance/model.ts'
+import { IDENTITY, organizations } from '../../contracts/identity/model.ts'
 import type { StateChange, StateReader } from '../../protocol/ports.ts'
 import type { ReplicaInfo } from '../../protocol/types/index.ts'
 import { observerId } from '../../protocol/types/observer.ts'

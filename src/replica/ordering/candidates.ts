@@ -1,4 +1,4 @@
-import { type CandidatesRecord, governanceKeys, type ProposalRecord } from '../../contracts/governance/records.ts'
+import { type CandidatesRecord, governanceKeys, type ProposalRecord } from '../../contracts/governance/model.ts'
 import type { StateReader } from '../../protocol/ports.ts'
 import type { ReplicaId, View } from '../../protocol/types/index.ts'
 import { quorumOf } from '../../protocol/types/quorum.ts'

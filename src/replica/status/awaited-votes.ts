@@ -1,6 +1,5 @@
 import { timeText } from '../../base/time-text.ts'
-import { proposals, register, views } from '../../contracts/governance/records.ts'
-import { governanceState } from '../../contracts/governance/wanted-versions.ts'
+import { governanceState, proposals, register, views } from '../../contracts/governance/model.ts'
 import type { Logger } from '../../protocol/ports.ts'
 import type { TimeMs } from '../../protocol/types/index.ts'
 import type { AwaitedVote } from '../common/status-types.ts'

@@ -1,4 +1,4 @@
-import { DeploymentHistory } from '../../contracts/governance/deployment-history.ts'
+import { DeploymentHistory } from '../../contracts/governance/model.ts'
 import type { Runtime } from '../../contracts/index.ts'
 import type { Ledger } from '../../protocol/ports.ts'
 import { type BlockHeader, type BlockRecord, type Height, hasHeight, nextHeight } from '../../protocol/types/index.ts'

@@ -1,7 +1,7 @@
 import type { Random } from '../../base/random.ts'
 import { uploadCalls } from '../../contracts/code/store.ts'
 import { hashText } from '../../contracts/engine/text.ts'
-import type { Change } from '../../contracts/governance/records.ts'
+import type { Change } from '../../contracts/governance/model.ts'
 import { resultOf } from '../checks/acknowledged.ts'
 import type { Machine } from '../machine.ts'
 import { EPOCH_MS } from '../process.ts'

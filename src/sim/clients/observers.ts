@@ -1,5 +1,4 @@
-import { CHANGES_MAX } from '../../contracts/governance/methods/propose.ts'
-import { observerProposal } from '../../contracts/governance/v2-5/records.ts'
+import { CHANGES_MAX, observerProposal } from '../../contracts/governance/model.ts'
 import { observerId } from '../../protocol/types/observer.ts'
 import { observersIn } from '../../replica/ordering/admitted-peers.ts'
 import { resultOf } from '../checks/acknowledged.ts'

@@ -1,5 +1,5 @@
 import { usage } from '../../../base/errors.ts'
-import type { FuelProduct } from '../../../contracts/fuel/v1-1/records.ts'
+import type { FuelProduct } from '../../../contracts/fuel/model.ts'
 import { plainText } from './columns.ts'
 import type { Reading } from './reading.ts'
 

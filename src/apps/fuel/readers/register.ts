@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto'
 import { CsvError, parse } from 'csv-parse/sync'
-import { Id } from '../../../contracts/fuel/arguments.ts'
-import { LISTING_LENGTHS_MAX } from '../../../contracts/fuel/v1-1/arguments.ts'
+import { Id, LISTING_LENGTHS_MAX } from '../../../contracts/fuel/model.ts'
 import {
   badTable,
   CSV_DIALECT,

@@ -1,4 +1,4 @@
-import type { DispenserFinding } from '../../../contracts/fuel/records.ts'
+import type { DispenserFinding } from '../../../contracts/fuel/model.ts'
 import { counted, type FuelReport, oddsText, withCoverage } from './report.ts'
 
 /** Puts the findings of a dispenser analysis into words. */

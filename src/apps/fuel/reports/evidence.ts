@@ -1,9 +1,14 @@
 import type { CryptoSuite } from '../../../base/crypto/suite.ts'
 import { blockTimeOf, type ProvenState } from '../../../client/reads/state-file.ts'
-import type { DispenserFinding, FindingsRecord } from '../../../contracts/fuel/records.ts'
-import type { JudgedStation } from '../../../contracts/fuel/v1-1/queries.ts'
-import type { PumpResult, StationEvidence, SurveyResult } from '../../../contracts/fuel/v1-1/records.ts'
-import { judged } from '../../../contracts/fuel/v1-3/judge.ts'
+import type {
+  DispenserFinding,
+  FindingsRecord,
+  JudgedStation,
+  PumpResult,
+  StationEvidence,
+  SurveyResult,
+} from '../../../contracts/fuel/model.ts'
+import { judged } from '../../../contracts/fuel/model.ts'
 import type { TimeMs } from '../../../protocol/types/index.ts'
 
 /** Extracts the verdict from a state file written by `etalon fuel verdict --out`. */

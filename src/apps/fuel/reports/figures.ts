@@ -1,8 +1,19 @@
-import { type Judged, standingOf, URGENCY } from '../../../contracts/fuel/v1-1/judge.ts'
-import type { JudgedStation } from '../../../contracts/fuel/v1-1/queries.ts'
-import type { JudgedPump, PumpResult, StationFinding, SurveyResult } from '../../../contracts/fuel/v1-1/records.ts'
-import { figuresOf, periodOf, unexpired } from '../../../contracts/fuel/v1-2/judge.ts'
-import { isFlagged } from '../../../contracts/fuel/v1-3/judge.ts'
+import type {
+  JudgedPump,
+  JudgedStation,
+  PumpResult,
+  StationFinding,
+  SurveyResult,
+} from '../../../contracts/fuel/model.ts'
+import {
+  figuresOf,
+  isFlagged,
+  type Judged,
+  periodOf,
+  standingOf,
+  URGENCY,
+  unexpired,
+} from '../../../contracts/fuel/model.ts'
 import type { TimeMs } from '../../../protocol/types/index.ts'
 import type { StationWithResults } from './evidence.ts'
 

@@ -1,9 +1,4 @@
-import type {
-  PumpResult,
-  StationFinding,
-  StationInspection,
-  SurveyResult,
-} from '../../../contracts/fuel/v1-1/records.ts'
+import type { PumpResult, StationFinding, StationInspection, SurveyResult } from '../../../contracts/fuel/model.ts'
 import { deviationOf, type ResultStatus, worseLately } from './figures.ts'
 import { counted, dayText, oddsText, withCoverage } from './report.ts'
 

@@ -1,5 +1,4 @@
-import type { JudgedStation } from '../../../contracts/fuel/v1-1/queries.ts'
-import type { JudgedPump } from '../../../contracts/fuel/v1-1/records.ts'
+import type { JudgedPump, JudgedStation } from '../../../contracts/fuel/model.ts'
 import type { RegisterRow } from '../../../metrology/rules/pki/register-row.ts'
 import { flaggedPumps } from './figures.ts'
 

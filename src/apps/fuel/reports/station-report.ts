@@ -1,11 +1,11 @@
-import type { JudgedStation } from '../../../contracts/fuel/v1-1/queries.ts'
 import type {
   EarlierFinding,
   FormerOwner,
+  JudgedStation,
   StationFinding,
   StationInspection,
   StationListing,
-} from '../../../contracts/fuel/v1-1/records.ts'
+} from '../../../contracts/fuel/model.ts'
 import type { StationWithResults } from './evidence.ts'
 import { asOf, hasWorsePump, holdsUntilMs, isAlarming, statusOf } from './figures.ts'
 import {

@@ -1,4 +1,4 @@
-import type { SurveyMethod } from '../../../contracts/fuel/v1-1/records.ts'
+import type { SurveyMethod } from '../../../contracts/fuel/model.ts'
 import type { Place } from '../readers/places.ts'
 import type { Series } from './comparison.ts'
 import { featuresOf } from './features.ts'

@@ -1,5 +1,5 @@
-import type { ReportedResult } from '../../../contracts/fuel/v1-1/records.ts'
-import { REPORTED_RESULTS_MAX } from '../../../contracts/fuel/v1-1/report.ts'
+import type { ReportedResult } from '../../../contracts/fuel/model.ts'
+import { REPORTED_RESULTS_MAX } from '../../../contracts/fuel/model.ts'
 
 /** Maximum number of pumps per call, which keeps its arguments within the size limit of a transaction. */
 const CALL_PUMPS_MAX = 128

@@ -1,10 +1,16 @@
 import type { CoreClient } from '../../../client/index.ts'
-import { evidenceOf, lnMilli } from '../../../contracts/fuel/v1-1/judge.ts'
-import { type ReportedResult, type StationEvidence, stationEvidence } from '../../../contracts/fuel/v1-1/records.ts'
-import type { SurveyRules } from '../../../contracts/fuel/v1-1/settings.ts'
-import { evidenceWithRecent, figuresOf } from '../../../contracts/fuel/v1-2/judge.ts'
-import { standingBeside } from '../../../contracts/fuel/v1-2/standing.ts'
-import { isAccusing } from '../../../contracts/fuel/v1-3/judge.ts'
+import type { SurveyRules } from '../../../contracts/fuel/model.ts'
+import {
+  evidenceOf,
+  evidenceWithRecent,
+  figuresOf,
+  isAccusing,
+  lnMilli,
+  type ReportedResult,
+  type StationEvidence,
+  standingBeside,
+  stationEvidence,
+} from '../../../contracts/fuel/model.ts'
 import type { ReportFile } from './report-file.ts'
 
 /** Tells a fleet what its report will do to the evidence on the ledger, before anything is sent. */

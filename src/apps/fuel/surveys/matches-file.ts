@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import type { StationListing } from '../../../contracts/fuel/v1-1/records.ts'
+import type { StationListing } from '../../../contracts/fuel/model.ts'
 import { csvLine } from '../../../metrology/formats/spreadsheet.ts'
 import { replaceFile } from '../../../platform/replace-file.ts'
 import {

@@ -1,4 +1,4 @@
-import type { StationListing } from '../../../contracts/fuel/v1-1/records.ts'
+import type { StationListing } from '../../../contracts/fuel/model.ts'
 import { plainText } from '../readers/columns.ts'
 import { type Place, plainNumber } from '../readers/places.ts'
 

@@ -1,4 +1,4 @@
-import type { FuelProduct, SurveyMethod } from '../../../contracts/fuel/v1-1/records.ts'
+import type { FuelProduct, SurveyMethod } from '../../../contracts/fuel/model.ts'
 import { REPEATED_ROW } from '../readers/left-out.ts'
 import type { Place } from '../readers/places.ts'
 import { inOrder, isSameRefuel, orZero, type Refuel } from '../readers/refuel.ts'

@@ -1,5 +1,5 @@
 import { usage } from '../../../base/errors.ts'
-import { MONTH_PATTERN, monthNumber, monthStartMs, PERIOD_MONTHS_MAX } from '../../../contracts/fuel/v1-1/months.ts'
+import { MONTH_PATTERN, monthNumber, monthStartMs, PERIOD_MONTHS_MAX } from '../../../contracts/fuel/model.ts'
 import type { Refuel } from '../readers/refuel.ts'
 
 /** First and last month, such as `2026-03`. */

@@ -1,6 +1,4 @@
-import { lnMilli } from '../../../contracts/fuel/v1-1/judge.ts'
-import { SURVEY_RULES } from '../../../contracts/fuel/v1-1/settings.ts'
-import { PUMPS_MAX } from '../../../contracts/fuel/v1-3/limits.ts'
+import { lnMilli, PUMPS_MAX, SURVEY_RULES } from '../../../contracts/fuel/model.ts'
 import type { Place } from '../readers/places.ts'
 import type { Refuel } from '../readers/refuel.ts'
 import { type JudgingOptions, judgePlaces } from './judge-places.ts'

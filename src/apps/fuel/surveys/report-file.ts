@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { type Static, Type } from 'typebox'
 import { EtalonError } from '../../../base/errors.ts'
 import { encodeCanonical } from '../../../contracts/engine/canonical.ts'
-import { MONTH_PATTERN } from '../../../contracts/fuel/v1-1/months.ts'
+import { MONTH_PATTERN } from '../../../contracts/fuel/model.ts'
 import { readDocument } from '../../../node/files/json-document.ts'
 import { jsonFileText, writeNewFile } from '../../../node/files/new-file.ts'
 

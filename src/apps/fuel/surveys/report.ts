@@ -3,17 +3,17 @@ import { createReadStream } from 'node:fs'
 import { nativeSuite } from '../../../base/crypto/native.ts'
 import { EtalonError } from '../../../base/errors.ts'
 import type { CoreClient } from '../../../client/index.ts'
-import { periodProblem } from '../../../contracts/fuel/v1-1/months.ts'
 import {
+  digestAfter,
+  periodProblem,
   type ReportedResult,
   type StationEvidence,
   type StationListing,
   type SurveyRecord,
+  sinceMsOf,
   stationEvidence,
   surveys,
-} from '../../../contracts/fuel/v1-1/records.ts'
-import { digestAfter } from '../../../contracts/fuel/v1-1/report.ts'
-import { sinceMsOf } from '../../../contracts/fuel/v1-2/standing.ts'
+} from '../../../contracts/fuel/model.ts'
 import { unreadable } from '../../../node/files/bounded-file.ts'
 import type { Say } from '../../common/progress.ts'
 import { readEach } from '../../common/read-each.ts'

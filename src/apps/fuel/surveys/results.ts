@@ -1,5 +1,5 @@
-import { PERIOD_MONTHS_MIN } from '../../../contracts/fuel/v1-1/months.ts'
-import type { ReportedPump, ReportedResult } from '../../../contracts/fuel/v1-1/records.ts'
+import type { ReportedPump, ReportedResult } from '../../../contracts/fuel/model.ts'
+import { PERIOD_MONTHS_MIN } from '../../../contracts/fuel/model.ts'
 import { type Place, placeKey } from '../readers/places.ts'
 import type { Refuel } from '../readers/refuel.ts'
 import { monthAfter, monthOf, monthsOf, type Period } from './period.ts'

@@ -1,4 +1,4 @@
-import { RESULT_PPM_MAX } from '../../../contracts/fuel/v1-1/report.ts'
+import { RESULT_PPM_MAX } from '../../../contracts/fuel/model.ts'
 
 /** Robust statistics of a survey. Values are natural logarithms, so 0.01 is about 1 %. */
 

@@ -1,5 +1,5 @@
 import { assert } from '../../../base/assert.ts'
-import { monthNumber, monthStartMs } from '../../../contracts/fuel/v1-1/months.ts'
+import { monthNumber, monthStartMs } from '../../../contracts/fuel/model.ts'
 import type { Refuel } from '../readers/refuel.ts'
 import { CALCULATIONS, CURRENT_CALCULATION } from './calculations.ts'
 import { type Judged, judgePlaces } from './judge-places.ts'

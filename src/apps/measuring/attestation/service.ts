@@ -5,17 +5,21 @@ import { EtalonError } from '../../../base/errors.ts'
 import { encodeCanonical } from '../../../contracts/engine/canonical.ts'
 import type { Json, StateView } from '../../../contracts/engine/contract.ts'
 import { parametersHash } from '../../../contracts/engine/settings.ts'
-import { contractVersions, GOVERNANCE } from '../../../contracts/governance/records.ts'
-import { isInForce } from '../../../contracts/governance/version-in-force.ts'
-import { versionProblem } from '../../../contracts/measuring/evaluation.ts'
-import { type SoftwareRecord, softwareVersions, systems } from '../../../contracts/measuring/records.ts'
-import { fileContent } from '../../../contracts/measuring/v1-2/files.ts'
-import { programKind } from '../../../contracts/measuring/v1-2/records.ts'
-import { canRun } from '../../../contracts/measuring/v1-2/software.ts'
-import { calibrationFor, mergedParameters } from '../../../contracts/measuring/v1-3/device-values.ts'
-import { profileOf } from '../../../contracts/measuring/v1-3/records.ts'
-import { calibrationAt } from '../../../contracts/measuring/v1-4/revisions.ts'
-import { unretiredValueProblem } from '../../../contracts/measuring/v1-5/ignored-values.ts'
+import { contractVersions, GOVERNANCE, isInForce } from '../../../contracts/governance/model.ts'
+import {
+  calibrationAt,
+  calibrationFor,
+  canRun,
+  fileContent,
+  mergedParameters,
+  profileOf,
+  programKind,
+  type SoftwareRecord,
+  softwareVersions,
+  systems,
+  unretiredValueProblem,
+  versionProblem,
+} from '../../../contracts/measuring/model.ts'
 import { attestationStatement } from '../../../metrology/rules/attestation.ts'
 import type {
   AttestationOptions,

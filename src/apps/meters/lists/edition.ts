@@ -1,7 +1,7 @@
 import { defined } from '../../../base/defined.ts'
 import { IN_FLIGHT_MAX } from '../../../client/calls/sender.ts'
 import type { Schema } from '../../../contracts/engine/type.ts'
-import { enter } from '../../../contracts/pki/v2-4/entries.ts'
+import { enter } from '../../../contracts/pki/model.ts'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
 import { authorityOf, isAt } from '../../../metrology/rules/pki/register.ts'
 import { pumpOf } from '../../fuel/index.ts'

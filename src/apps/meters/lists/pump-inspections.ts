@@ -6,7 +6,7 @@ import {
   type StationInspection,
   type StationListing,
   stationEvidence,
-} from '../../../contracts/fuel/v1-1/records.ts'
+} from '../../../contracts/fuel/model.ts'
 import { conditionsOf, type Fact, factsOf } from '../../../metrology/rules/pki/condition.ts'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
 import { legalStatusAt } from '../../../metrology/rules/pki/legal-status.ts'

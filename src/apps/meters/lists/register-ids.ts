@@ -1,4 +1,4 @@
-import { Instrument } from '../../../contracts/pki/arguments.ts'
+import { Instrument } from '../../../contracts/pki/model.ts'
 import { authorityOf, registerId } from '../../../metrology/rules/pki/register.ts'
 import { conversionOf } from '../readers/lists/damage.ts'
 import { conflict, type Located, type Refusal, type Request } from './action.ts'

@@ -1,6 +1,6 @@
 import { defined } from '../../../base/defined.ts'
 import { timeText } from '../../../base/time-text.ts'
-import { isGoneSince } from '../../../contracts/pki/v2-4/cases.ts'
+import { isGoneSince } from '../../../contracts/pki/model.ts'
 import { type CaseSelector, casesOf, mayClose, openCases } from '../../../metrology/rules/pki/cases.ts'
 import { isOver, isSuspended, standingOf } from '../../../metrology/rules/pki/key-status.ts'
 import { openSuspensions } from '../../../metrology/rules/pki/suspensions.ts'

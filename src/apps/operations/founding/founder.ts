@@ -1,7 +1,7 @@
 import { isIPv4, isIPv6 } from 'node:net'
 import Type, { type Static } from 'typebox'
 import { EtalonError } from '../../../base/errors.ts'
-import { keyProblem } from '../../../contracts/identity/keys.ts'
+import { keyProblem } from '../../../contracts/identity/model.ts'
 import { httpPathProblem, parsePeerAddress } from '../../../net/peer-address.ts'
 import { readDocument } from '../../../node/files/json-document.ts'
 import { isTransportPeerId } from '../../../p2p/keys.ts'

@@ -1,6 +1,6 @@
 import Type, { type Static } from 'typebox'
 import { EtalonError } from '../../../base/errors.ts'
-import { keyProblem } from '../../../contracts/identity/keys.ts'
+import { keyProblem } from '../../../contracts/identity/model.ts'
 import { readDocument } from '../../../node/files/json-document.ts'
 
 /**

@@ -1,7 +1,7 @@
 import Type, { type Static } from 'typebox'
 import { EtalonError } from '../../../base/errors.ts'
 import { readMemberKey } from '../../../client/index.ts'
-import { keyProblem } from '../../../contracts/identity/keys.ts'
+import { keyProblem } from '../../../contracts/identity/model.ts'
 import { readDocument } from '../../../node/files/json-document.ts'
 import { readReplicaKeys, readSecretFile } from '../../../node/keys/keystore.ts'
 import { publicPartOfReplica } from '../../../node/keys/replica-part.ts'

@@ -1,7 +1,7 @@
 import type { LoadResult } from '../../../apps/benchmark/index.ts'
 import { Latencies, Load, randomText, serveAgent } from '../../../apps/benchmark/index.ts'
 import { EtalonError } from '../../../base/errors.ts'
-import { PAYLOAD_LENGTH_MAX } from '../../../contracts/logbook/methods/entries.ts'
+import { PAYLOAD_LENGTH_MAX } from '../../../contracts/logbook/model.ts'
 import type { EtalonClient, Submitted } from '../../../entries/client.ts'
 import { sleep } from '../../../platform/timers.ts'
 import { group, submittingAs } from '../../command.ts'

@@ -21,8 +21,8 @@ import {
   WORKLOADS,
 } from '../../../apps/benchmark/index.ts'
 import { DAY_MS } from '../../../base/units.ts'
-import { OBSERVERS_MAX } from '../../../contracts/governance/v2-5/observers.ts'
-import { PAYLOAD_LENGTH_MAX } from '../../../contracts/logbook/methods/entries.ts'
+import { OBSERVERS_MAX } from '../../../contracts/governance/model.ts'
+import { PAYLOAD_LENGTH_MAX } from '../../../contracts/logbook/model.ts'
 import { loadContracts } from '../../../node/config/contract-modules.ts'
 import { readTextFile } from '../../../node/files/whole-file.ts'
 import { LIMITS } from '../../../protocol/types/index.ts'

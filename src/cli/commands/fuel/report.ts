@@ -21,7 +21,7 @@ import {
   surveyIdOf,
   withCoverage,
 } from '../../../apps/fuel/index.ts'
-import type { ReportedPump, ReportedResult } from '../../../contracts/fuel/v1-1/records.ts'
+import type { ReportedPump, ReportedResult } from '../../../contracts/fuel/model.ts'
 import { reading, submittingAs } from '../../command.ts'
 import { CheckFailed, failUnless, printResult, say } from '../../output.ts'
 import { readerOf, submittingClient } from '../../submit/submit-call.ts'

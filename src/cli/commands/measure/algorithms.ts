@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url'
 import { hashOf } from '../../../apps/measuring/index.ts'
-import { ALGORITHMS } from '../../../contracts/measuring/algorithms.ts'
+import { ALGORITHMS } from '../../../contracts/measuring/model.ts'
 import { SEALS } from '../../../sealed/seals.ts'
 import { command } from '../../command.ts'
 import { failUnless, printResult } from '../../output.ts'

@@ -3,17 +3,20 @@ import { runsVersion } from '../../../apps/operations/index.ts'
 import { defined } from '../../../base/defined.ts'
 import { EtalonError } from '../../../base/errors.ts'
 import { explain } from '../../../contracts/engine/schema.ts'
-import { measuringKeys, type SoftwareRecord, type SystemRecord } from '../../../contracts/measuring/records.ts'
-import { completeValuesProblem } from '../../../contracts/measuring/v1-3/device-values.ts'
 import {
   type CalibrationRecord,
+  completeValuesProblem,
   type DeviceParameter,
+  DeviceParameters,
   type DeviceValues,
+  declarationProblem,
   deviceParametersOf,
   deviceValuesKey,
-} from '../../../contracts/measuring/v1-3/records.ts'
-import { DeviceParameters, declarationProblem } from '../../../contracts/measuring/v1-3/software.ts'
-import { retiredParametersOf } from '../../../contracts/measuring/v1-5/records.ts'
+  measuringKeys,
+  retiredParametersOf,
+  type SoftwareRecord,
+  type SystemRecord,
+} from '../../../contracts/measuring/model.ts'
 import type { EtalonClient, VerifiedReceipt } from '../../../entries/client.ts'
 import { submitting } from '../../command.ts'
 import { readJsonOrFile } from '../../options/arguments.ts'

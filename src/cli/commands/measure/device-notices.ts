@@ -9,9 +9,13 @@ import {
 } from '../../../apps/measuring/index.ts'
 import { assert } from '../../../base/assert.ts'
 import { EtalonError } from '../../../base/errors.ts'
-import { versionProblem } from '../../../contracts/measuring/evaluation.ts'
-import { measuringKeys, type SoftwareRecord, type SystemRecord } from '../../../contracts/measuring/records.ts'
-import type { DeviceValues } from '../../../contracts/measuring/v1-3/records.ts'
+import type { DeviceValues } from '../../../contracts/measuring/model.ts'
+import {
+  measuringKeys,
+  type SoftwareRecord,
+  type SystemRecord,
+  versionProblem,
+} from '../../../contracts/measuring/model.ts'
 import type { EtalonClient } from '../../../entries/client.ts'
 import type { Height } from '../../../protocol/types/index.ts'
 import { say } from '../../output.ts'

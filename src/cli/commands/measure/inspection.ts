@@ -1,7 +1,12 @@
 import { ignoredValues } from '../../../apps/measuring/index.ts'
-import { measuringKeys, type SoftwareRecord, type SystemRecord } from '../../../contracts/measuring/records.ts'
-import type { Origin } from '../../../contracts/measuring/v1-1/origin.ts'
-import { type CalibrationRecord, deviceValuesKey } from '../../../contracts/measuring/v1-3/records.ts'
+import type { Origin } from '../../../contracts/measuring/model.ts'
+import {
+  type CalibrationRecord,
+  deviceValuesKey,
+  measuringKeys,
+  type SoftwareRecord,
+  type SystemRecord,
+} from '../../../contracts/measuring/model.ts'
 import { eventsOfChain, measuringLog } from '../../../entries/client.ts'
 import { reading } from '../../command.ts'
 import { LISTED_MAX, printResult, readInteger, say } from '../../output.ts'

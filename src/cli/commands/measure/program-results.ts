@@ -14,10 +14,13 @@ import { nativeSuite } from '../../../base/crypto/native.ts'
 import { defined } from '../../../base/defined.ts'
 import { EtalonError } from '../../../base/errors.ts'
 import { shownAddress } from '../../../client/transport/connections.ts'
-import { versionProblem } from '../../../contracts/measuring/evaluation.ts'
-import { measuringKeys, type SoftwareRecord } from '../../../contracts/measuring/records.ts'
-import { programKind } from '../../../contracts/measuring/v1-2/records.ts'
-import { mergedParameters } from '../../../contracts/measuring/v1-3/device-values.ts'
+import {
+  measuringKeys,
+  mergedParameters,
+  programKind,
+  type SoftwareRecord,
+  versionProblem,
+} from '../../../contracts/measuring/model.ts'
 import type { EtalonClient, VerifiedReceipt } from '../../../entries/client.ts'
 import { SALT_BYTES, saltedInputHash } from '../../../metrology/rules/attestation.ts'
 import { refuseExisting } from '../../../node/files/new-file.ts'

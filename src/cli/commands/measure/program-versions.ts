@@ -15,11 +15,15 @@ import {
 import { runsVersion } from '../../../apps/operations/index.ts'
 import { defined } from '../../../base/defined.ts'
 import { EtalonError } from '../../../base/errors.ts'
-import { uploadFileCalls } from '../../../contracts/measuring/v1-2/files.ts'
-import { type FileRecord, files, PROGRAM_BYTES_MAX } from '../../../contracts/measuring/v1-2/records.ts'
-import { VECTORS_MAX } from '../../../contracts/measuring/v1-2/software.ts'
-import { mergedParameters } from '../../../contracts/measuring/v1-3/device-values.ts'
-import type { DeviceValues, ProfiledRecord } from '../../../contracts/measuring/v1-3/records.ts'
+import type { DeviceValues, ProfiledRecord } from '../../../contracts/measuring/model.ts'
+import {
+  type FileRecord,
+  files,
+  mergedParameters,
+  PROGRAM_BYTES_MAX,
+  uploadFileCalls,
+  VECTORS_MAX,
+} from '../../../contracts/measuring/model.ts'
 import type { EtalonClient, MethodArgs, VerifiedReceipt } from '../../../entries/client.ts'
 import { refuseExisting } from '../../../node/files/new-file.ts'
 import { hashOfFile, readBinaryFile } from '../../../node/files/whole-file.ts'

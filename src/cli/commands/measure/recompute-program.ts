@@ -20,10 +20,15 @@ import { EtalonError } from '../../../base/errors.ts'
 import { encodeCanonical } from '../../../contracts/engine/canonical.ts'
 import type { Json } from '../../../contracts/engine/contract.ts'
 import { parametersHash } from '../../../contracts/engine/settings.ts'
-import { type Evaluated, findingHash, findingWith } from '../../../contracts/measuring/evaluation.ts'
-import type { SoftwareRecord } from '../../../contracts/measuring/records.ts'
-import type { ProgramKind } from '../../../contracts/measuring/v1-2/records.ts'
-import { NEWEST_PROFILE, type Profile, profileOf } from '../../../contracts/measuring/v1-3/records.ts'
+import type { ProgramKind, SoftwareRecord } from '../../../contracts/measuring/model.ts'
+import {
+  type Evaluated,
+  findingHash,
+  findingWith,
+  NEWEST_PROFILE,
+  type Profile,
+  profileOf,
+} from '../../../contracts/measuring/model.ts'
 import { saltedInputHash } from '../../../metrology/rules/attestation.ts'
 import { readTextFile } from '../../../node/files/whole-file.ts'
 import type { NetworkOptions } from '../../command.ts'

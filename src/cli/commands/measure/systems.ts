@@ -5,9 +5,15 @@ import { toHex } from '../../../base/bytes.ts'
 import { defined } from '../../../base/defined.ts'
 import { PAGE_MAX } from '../../../contracts/engine/argument-types.ts'
 import { explain } from '../../../contracts/engine/schema.ts'
-import { isCode, measuringKeys, type SoftwareRecord, type SystemRecord } from '../../../contracts/measuring/records.ts'
-import { Inputs } from '../../../contracts/measuring/schemas.ts'
-import { isProgram, programKind } from '../../../contracts/measuring/v1-2/records.ts'
+import {
+  Inputs,
+  isCode,
+  isProgram,
+  measuringKeys,
+  programKind,
+  type SoftwareRecord,
+  type SystemRecord,
+} from '../../../contracts/measuring/model.ts'
 import {
   type EtalonClient,
   inputHashStatement,

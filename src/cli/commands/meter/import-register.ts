@@ -1,5 +1,5 @@
 import { CHANGES, Edition, ENTRY_FIELDS, type RunModules } from '../../../apps/meters/index.ts'
-import { registers } from '../../../contracts/fuel/v1-1/records.ts'
+import { registers } from '../../../contracts/fuel/model.ts'
 import { say, usage } from '../../output.ts'
 import type { ListOptions } from './list-options.ts'
 import { openRegisterFile, registerSession } from './register-run.ts'

@@ -2,7 +2,7 @@ import { allPages, membersOf, observersOf, replicasOf, resolveDid } from '../../
 import { toHex } from '../../../base/bytes.ts'
 import { timeText } from '../../../base/time-text.ts'
 import type { AuditEntry } from '../../../contracts/engine/audit.ts'
-import type { MemberRecord, OrganizationRecord } from '../../../contracts/identity/records.ts'
+import type { MemberRecord, OrganizationRecord } from '../../../contracts/identity/model.ts'
 import type { EtalonClient } from '../../../entries/client.ts'
 import { reading } from '../../command.ts'
 import { printResult, say, usage } from '../../output.ts'

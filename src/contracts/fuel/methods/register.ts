@@ -1,7 +1,6 @@
 import { defineMethod } from '../../engine/contract.ts'
 import { object, Type } from '../../engine/type.ts'
-import { Instrument } from '../../pki/arguments.ts'
-import { measuringKey } from '../../pki/measuring-key.ts'
+import { Instrument, measuringKey } from '../../pki/model.ts'
 import { Ed25519Key, Id } from '../arguments.ts'
 import {
   type DispenserRecord,

@@ -1,6 +1,6 @@
 import type { Refusals } from '../../engine/contract.ts'
 import { type ContractChanges, nextVersion } from '../../engine/next-version.ts'
-import { IDENTITY } from '../../identity/records.ts'
+import { IDENTITY } from '../../identity/model.ts'
 import { fuel } from '../contract.ts'
 import { inspectStation, listStations } from './list.ts'
 import { listedStations, stationRanking, stationVerdict, survey } from './queries.ts'

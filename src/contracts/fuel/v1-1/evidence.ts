@@ -1,5 +1,5 @@
 import type { Json, MethodContext } from '../../engine/contract.ts'
-import { IDENTITY, organizations } from '../../identity/records.ts'
+import { IDENTITY, organizations } from '../../identity/model.ts'
 import { bestRank, type Judged, judgeResults, outlookFrom, type Prospect, standingOf, URGENCY } from './judge.ts'
 import {
   type EarlierFinding,

@@ -1,7 +1,7 @@
 import { fromHex, utf8 } from '../../../base/bytes.ts'
 import { admissionStatement } from '../../../protocol/codec/key-statement.ts'
 import type { MethodContext } from '../../engine/contract.ts'
-import { memberKeys, members, organizations } from '../../identity/records.ts'
+import { memberKeys, members, organizations } from '../../identity/model.ts'
 import type { Change, NewAdmin } from '../records.ts'
 
 /**

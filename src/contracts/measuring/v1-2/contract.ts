@@ -1,5 +1,5 @@
 import { type ContractChanges, nextVersion } from '../../engine/next-version.ts'
-import { GOVERNANCE } from '../../governance/records.ts'
+import { GOVERNANCE } from '../../governance/model.ts'
 import { identifyWith } from '../queries.ts'
 import { measuring11 } from '../v1-1/contract.ts'
 import { measure, measureCode, measureSigned } from '../v1-1/systems.ts'

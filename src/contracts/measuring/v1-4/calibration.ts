@@ -1,6 +1,6 @@
 import { defineMethod, type Json, type Method, type MethodContext } from '../../engine/contract.ts'
 import { object, Type } from '../../engine/type.ts'
-import { Counter } from '../../pki/arguments.ts'
+import { Counter } from '../../pki/model.ts'
 import { softwareVersions } from '../records.ts'
 import { lastCounters } from '../v1-1/systems.ts'
 import * as before from '../v1-3/calibration.ts'

@@ -1,7 +1,7 @@
 import { Hash, Name, Time } from '../../engine/argument-types.ts'
 import { defineMethod } from '../../engine/contract.ts'
 import { object, Type } from '../../engine/type.ts'
-import { organizations } from '../../identity/records.ts'
+import { organizations } from '../../identity/model.ts'
 import { Approval, InstrumentType, Reason } from '../arguments.ts'
 import { type ApprovalRecord, approvals } from '../records.ts'
 

@@ -10,7 +10,7 @@ import {
 import { Name, Time } from '../../engine/argument-types.ts'
 import { defineMethod, type MethodContext } from '../../engine/contract.ts'
 import { object, Type } from '../../engine/type.ts'
-import { organizations } from '../../identity/records.ts'
+import { organizations } from '../../identity/model.ts'
 import {
   Approval,
   Attested,

@@ -3,7 +3,7 @@ import { exchangeProblem, isExchanged } from '../../../metrology/rules/pki/legal
 import { Name, Time } from '../../engine/argument-types.ts'
 import { defineMethod, type MethodContext } from '../../engine/contract.ts'
 import { object, Type } from '../../engine/type.ts'
-import { organizations } from '../../identity/records.ts'
+import { organizations } from '../../identity/model.ts'
 import { Instrument, Reason } from '../arguments.ts'
 import { entryOf, loadInstrument, pastTime } from '../instrument.ts'
 import { causeOf, storeLife } from './life-events.ts'

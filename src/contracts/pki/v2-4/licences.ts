@@ -10,7 +10,7 @@ import { Count, Limit, Name, Time } from '../../engine/argument-types.ts'
 import { defineMethod, defineQuery, type MethodContext } from '../../engine/contract.ts'
 import { table } from '../../engine/table.ts'
 import { object, Type } from '../../engine/type.ts'
-import { organizations } from '../../identity/records.ts'
+import { organizations } from '../../identity/model.ts'
 import { InstrumentType, Reason } from '../arguments.ts'
 import { Repairer } from './arguments.ts'
 

@@ -1,6 +1,6 @@
 import { assert } from '../../../base/assert.ts'
 import { toHex, utf8 } from '../../../base/bytes.ts'
-import { GOVERNANCE, usedKeyKey } from '../../../contracts/governance/records.ts'
+import { GOVERNANCE, usedKeyKey } from '../../../contracts/governance/model.ts'
 import { governanceKeys, type RegisterRecord } from '../../../contracts/index.ts'
 import { keyStatement } from '../../../protocol/codec/key-statement.ts'
 import { REPLICA_CLIENT } from '../../../protocol/types/index.ts'

@@ -1,4 +1,4 @@
-import { RESULT_VEHICLES_MIN } from '../../../../contracts/fuel/v1-1/report.ts'
+import { RESULT_VEHICLES_MIN } from '../../../../contracts/fuel/model.ts'
 import { MEMBER_REFUELS_MAX, RESULT_MEMBERS_MIN } from '../members.ts'
 import { type ConsumptionMethod, METHODS } from '../methods.ts'
 import { type Estimate, sumOf } from '../statistics.ts'

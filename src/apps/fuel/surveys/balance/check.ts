@@ -1,4 +1,4 @@
-import { SURVEY_RULES } from '../../../../contracts/fuel/v1-1/settings.ts'
+import { SURVEY_RULES } from '../../../../contracts/fuel/model.ts'
 import type { Refuel } from '../../readers/refuel.ts'
 import type { Series } from '../comparison.ts'
 import type { ConsumptionMethod } from '../methods.ts'

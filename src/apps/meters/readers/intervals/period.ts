@@ -1,5 +1,5 @@
 import { MINUTE_MS } from '../../../../base/units.ts'
-import { INTERVALS_MAX } from '../../../../contracts/measuring/schemas.ts'
+import { INTERVALS_MAX } from '../../../../contracts/measuring/model.ts'
 import { badTable, quoted } from '../../../common/table/records.ts'
 import { titleList } from '../../../common/table/table.ts'
 import type { ParsedOptions } from './options.ts'

@@ -1,7 +1,7 @@
 import { usage } from '../../../../base/errors.ts'
 import { Name } from '../../../../contracts/engine/argument-types.ts'
 import type { Schema } from '../../../../contracts/engine/type.ts'
-import { Approval, Instrument, InstrumentType, Reason, Seals, Serial } from '../../../../contracts/pki/arguments.ts'
+import { Approval, Instrument, InstrumentType, Reason, Seals, Serial } from '../../../../contracts/pki/model.ts'
 import { isProblem } from '../../../../metrology/formats/frozen/problem.ts'
 import { type CurveKey, KEY_CURVES, type KeyCurve } from '../../../../metrology/formats/frozen/public-key.ts'
 import { isBlank } from '../../../common/table/numbers.ts'

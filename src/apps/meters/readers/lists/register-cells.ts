@@ -1,5 +1,5 @@
 import { DAY_MS } from '../../../../base/units.ts'
-import { Place } from '../../../../contracts/pki/v2-4/arguments.ts'
+import { Place } from '../../../../contracts/pki/model.ts'
 import { possibleNumbers } from '../../../common/table/numbers.ts'
 import { plainTitle } from '../../../common/table/table.ts'
 import { BadRow, bad, type Cells } from './cells.ts'

@@ -1,0 +1,1 @@
+export { logbook } from './contract.ts'
