@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { PkiQueries } from '../../src/contracts/generated/calls.ts'
 import { canonicalBytes } from '../../src/contracts/index.ts'
-import { SCANNED_INSTRUMENTS_MAX } from '../../src/contracts/pki/v2-3/approvals.ts'
+import { SCANNED_INSTRUMENTS_MAX } from '../../src/contracts/pki/approvals/by-approval.ts'
 import { RecallChain } from './pki-recall-chain.ts'
 import { testKey } from './pki-support.ts'
 import type { Result } from './support.ts'

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { nativeSuite } from '../../src/base/crypto/native.ts'
 import { viewOf } from '../../src/contracts/engine/block-state.ts'
 import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.ts'
-import { type MeasuringKey, measuringKey, SIGNATURE_COST } from '../../src/contracts/pki/measuring-key.ts'
+import { type MeasuringKey, measuringKey, SIGNATURE_COST } from '../../src/contracts/pki/keys/measuring-key.ts'
 import { checkText } from '../../src/metrology/rules/pki/signed-record.ts'
 import { MeterChain, testKey } from './pki-support.ts'
 

@@ -1,4 +1,4 @@
-import { RESERVED_SUSPENSIONS_MAX } from '../../src/contracts/pki/v2-3/suspensions.ts'
+import { RESERVED_SUSPENSIONS_MAX } from '../../src/contracts/pki/retired/suspensions.ts'
 import type { Role } from '../../src/protocol/types/index.ts'
 import { LifeChain } from './pki-life-chain.ts'
 import { testKey } from './pki-support.ts'

@@ -1,4 +1,4 @@
-import { LICENCE_TERMS_MAX } from '../../src/contracts/pki/v2-4/licences.ts'
+import { LICENCE_TERMS_MAX } from '../../src/contracts/pki/register/licences.ts'
 import { legalStatusAt } from '../../src/metrology/rules/pki/legal-status.ts'
 import { RecallChain } from './pki-recall-chain.ts'
 import { START_MS } from './pki-station.ts'

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { listRegister } from '../../../src/apps/meters/register-list.ts'
 import type { CoreClient } from '../../../src/client/index.ts'
-import { register } from '../../../src/contracts/pki/v2-4/queries.ts'
+import { register } from '../../../src/contracts/pki/register/queries.ts'
 
 const COUNT = 25_000
 const keyOf = (i: number): string => `pki/instruments/office::${String(i).padStart(5, '0')}`

@@ -1,6 +1,6 @@
 import { table } from '../../engine/table.ts'
+import { type OpenSeries, seriesApart } from '../anchoring/series.ts'
 import { type CountersRecord, lastCounters, type RecordChain, recordChains } from '../records.ts'
-import { type OpenSeries, seriesApart } from '../series.ts'
 
 /** The tail of a chain. It may also hold the number and the counters of the key that signed last. */
 type ChainEnd = RecordChain & { readonly key?: number; readonly counters?: CountersRecord }

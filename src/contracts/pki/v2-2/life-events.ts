@@ -1,8 +1,8 @@
 import type { HistoryEntry, InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
 import { encodeCanonical } from '../../engine/canonical.ts'
 import type { MethodContext, Refusals } from '../../engine/contract.ts'
-import { store } from '../instrument.ts'
-import { listSerial } from './serials.ts'
+import { listSerial } from '../instruments/serials.ts'
+import { store } from '../keys/new-key.ts'
 
 /** Events, refusals and helpers shared by the methods that record an instrument's legal lifecycle. */
 

@@ -1,5 +1,5 @@
+import type { OpenSeries } from '../anchoring/series.ts'
 import { lastCounters } from '../records.ts'
-import type { OpenSeries } from '../series.ts'
 import { ends, seriesInChain } from '../v2-1/series.ts'
 
 /**

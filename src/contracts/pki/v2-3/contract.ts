@@ -1,11 +1,11 @@
 import { type ContractChanges, nextVersion } from '../../engine/next-version.ts'
-import { retire, revoke } from '../methods/lifecycle.ts'
-import { endorse } from '../methods/proposal.ts'
-import { breakSeal, renewSeal } from '../methods/seal.ts'
+import { byApproval, linkingApproval } from '../approvals/by-approval.ts'
+import { openToSurveillance } from '../instruments/callers.ts'
+import { endorse } from '../keys/proposal.ts'
+import { retire, revoke } from '../keys/revocation.ts'
+import { breakSeal, renewSeal } from '../retired/seals.ts'
+import { resume, suspend } from '../retired/suspensions.ts'
 import { changes as before, pki22 } from '../v2-2/contract.ts'
-import { byApproval, linkingApproval } from './approvals.ts'
-import { openToSurveillance } from './surveillance.ts'
-import { resume, suspend } from './suspensions.ts'
 
 const refusals = {
   'pki/own-instrument': {

@@ -7,9 +7,9 @@ import { encodeCanonical } from '../../engine/canonical.ts'
 import { defineQuery } from '../../engine/contract.ts'
 import { ANSWER_LENGTH_MAX } from '../../engine/run-query.ts'
 import { type ObjectOf, object, Type } from '../../engine/type.ts'
+import { type ApprovalRow, BY_APPROVAL, pageOfApproval } from '../approvals/by-approval.ts'
 import { Approval, Instrument, InstrumentType } from '../arguments.ts'
 import { instruments } from '../records.ts'
-import { type ApprovalRow, BY_APPROVAL, pageOfApproval } from '../v2-3/approvals.ts'
 import { Place, Pump, RegisterText } from './arguments.ts'
 
 /** Queries for the legal status of one instrument, and of all. */

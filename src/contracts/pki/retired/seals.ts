@@ -4,7 +4,7 @@ import { Time } from '../../engine/argument-types.ts'
 import { defineMethod } from '../../engine/contract.ts'
 import { object, Type } from '../../engine/type.ts'
 import { Instrument, Reason, Seals } from '../arguments.ts'
-import { entryOf, isParty, loadInstrument, pastTime, store } from '../instrument.ts'
+import { entryOf, isParty, loadInstrument, pastTime, store } from '../keys/new-key.ts'
 
 /** Organizations with one of these roles can report a broken seal on any instrument. */
 const AUTHORITIES: readonly Role[] = ['nmi', 'notified-body', 'surveillance']

@@ -1,7 +1,7 @@
 import { assert } from '../../../base/assert.ts'
 import { operatesSince } from '../../../metrology/rules/pki/legal-life.ts'
 import type { Json, Method } from '../../engine/contract.ts'
-import { loadInstrument } from '../instrument.ts'
+import { loadInstrument } from '../keys/new-key.ts'
 
 /**
  * Opens a method to market surveillance, except for instruments that the caller's organization registered, operates or

@@ -3,7 +3,7 @@ import { Time } from '../../engine/argument-types.ts'
 import { defineMethod } from '../../engine/contract.ts'
 import { object, Type } from '../../engine/type.ts'
 import { Instrument, KeyNumber, Reason } from '../arguments.ts'
-import { entryOf, isParty, loadInstrument, loadKey, pastTime, type Store, store } from '../instrument.ts'
+import { entryOf, isParty, loadInstrument, loadKey, pastTime, type Store, store } from './new-key.ts'
 
 /**
  * Maximum number of revocations per key. Each one after the first must declare the key invalid from an earlier time.

@@ -4,8 +4,8 @@ import { Time } from '../../engine/argument-types.ts'
 import { defineMethod, type MethodContext } from '../../engine/contract.ts'
 import { object, Type } from '../../engine/type.ts'
 import { Instrument, KeyNumber, Reason, Serial } from '../arguments.ts'
-import { entryOf, loadInstrument, loadKey, pastTime } from '../instrument.ts'
-import { causeOf, storeLife } from './life-events.ts'
+import { entryOf, loadInstrument, loadKey, pastTime } from '../keys/new-key.ts'
+import { causeOf, storeLife } from '../v2-2/life-events.ts'
 import { unlistSerial } from './serials.ts'
 
 /** Methods that only authorities may call: setting an instrument's verification period, and making corrections. */

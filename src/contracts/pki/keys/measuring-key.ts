@@ -4,10 +4,10 @@ import {
   type KeyStatus,
   keyOf,
   statusAt,
-} from '../../metrology/rules/pki/key-status.ts'
-import type { TimeMs } from '../../protocol/types/index.ts'
-import type { StateView } from '../engine/contract.ts'
-import { instruments } from './records.ts'
+} from '../../../metrology/rules/pki/key-status.ts'
+import type { TimeMs } from '../../../protocol/types/index.ts'
+import type { StateView } from '../../engine/contract.ts'
+import { instruments } from '../records.ts'
 
 /** Lets other contracts look up an instrument's measuring key. */
 

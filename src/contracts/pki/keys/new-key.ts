@@ -1,6 +1,6 @@
-import { fromHex } from '../../base/bytes.ts'
-import { isProblem } from '../../metrology/formats/frozen/problem.ts'
-import { type CurveKey, publicKeyOf } from '../../metrology/formats/frozen/public-key.ts'
+import { fromHex } from '../../../base/bytes.ts'
+import { isProblem } from '../../../metrology/formats/frozen/problem.ts'
+import { type CurveKey, publicKeyOf } from '../../../metrology/formats/frozen/public-key.ts'
 import {
   defaultKey,
   type HistoryEntry,
@@ -14,12 +14,12 @@ import {
   type PkiEvent,
   standingOf,
   statusAt,
-} from '../../metrology/rules/pki/key-status.ts'
-import type { TimeMs } from '../../protocol/types/index.ts'
-import type { MethodContext, TaskContext } from '../engine/contract.ts'
-import { KEYS_MAX } from './arguments.ts'
-import { instruments, keyOwners } from './records.ts'
-import { examineKey } from './tasks.ts'
+} from '../../../metrology/rules/pki/key-status.ts'
+import type { TimeMs } from '../../../protocol/types/index.ts'
+import type { MethodContext, TaskContext } from '../../engine/contract.ts'
+import { KEYS_MAX } from '../arguments.ts'
+import { instruments, keyOwners } from '../records.ts'
+import { examineKey } from '../tasks.ts'
 
 /**
  * Operations on an instrument's record that several methods share. A method must declare the refusals of the operations

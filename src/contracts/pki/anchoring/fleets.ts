@@ -3,7 +3,7 @@ import { Hash, Name } from '../../engine/argument-types.ts'
 import { defineMethod, defineQuery, type Moment, type Refusals } from '../../engine/contract.ts'
 import { table } from '../../engine/table.ts'
 import { object, Type } from '../../engine/type.ts'
-import { BATCH_RECORDS_MAX } from '../methods/anchor.ts'
+import { BATCH_RECORDS_MAX } from './batches.ts'
 
 /**
  * Fleet batches: a single Merkle root over records from any number of instruments. The network never sees the records.

@@ -22,6 +22,10 @@ import {
   Serial,
   Usages,
 } from '../arguments.ts'
+import { type ApprovalRecord, approvals, instruments } from '../records.ts'
+import type { Settings } from '../settings.ts'
+import { examineKey } from '../tasks.ts'
+import { SIGNATURE_COST } from './measuring-key.ts'
 import {
   admitKey,
   demandFreeUsages,
@@ -35,11 +39,7 @@ import {
   reserveActive,
   store,
   withKey,
-} from '../instrument.ts'
-import { SIGNATURE_COST } from '../measuring-key.ts'
-import { type ApprovalRecord, approvals, instruments } from '../records.ts'
-import type { Settings } from '../settings.ts'
-import { examineKey } from '../tasks.ts'
+} from './new-key.ts'
 
 const MEASURE: readonly KeyUsage[] = ['measure']
 

@@ -1,7 +1,7 @@
-import { isProblem } from '../../metrology/formats/frozen/problem.ts'
-import type { Reading } from '../../metrology/formats/frozen/reading.ts'
-import type { SignedRecord } from '../../metrology/rules/pki/signed-record.ts'
-import type { Json } from '../engine/contract.ts'
+import { isProblem } from '../../../metrology/formats/frozen/problem.ts'
+import type { Reading } from '../../../metrology/formats/frozen/reading.ts'
+import type { SignedRecord } from '../../../metrology/rules/pki/signed-record.ts'
+import type { Json } from '../../engine/contract.ts'
 
 /** Formats verdicts and readings for both the `anchor` method and the `verify` query. */
 

@@ -5,8 +5,8 @@ import { defineMethod, type MethodContext } from '../../engine/contract.ts'
 import { object, Type } from '../../engine/type.ts'
 import { organizations } from '../../identity/model.ts'
 import { Instrument, Reason } from '../arguments.ts'
-import { entryOf, loadInstrument, pastTime } from '../instrument.ts'
-import { causeOf, storeLife } from './life-events.ts'
+import { entryOf, loadInstrument, pastTime } from '../keys/new-key.ts'
+import { causeOf, storeLife } from '../v2-2/life-events.ts'
 
 /** The methods for operators: transferring an instrument, and exchanging it for another. */
 

@@ -1,6 +1,6 @@
-import type { Digest } from '../../protocol/types/index.ts'
-import type { MethodContext, StateView } from '../engine/contract.ts'
-import { type CountersRecord, lastCounters, recordChains } from './records.ts'
+import type { Digest } from '../../../protocol/types/index.ts'
+import type { MethodContext, StateView } from '../../engine/contract.ts'
+import { type CountersRecord, lastCounters, recordChains } from '../records.ts'
 
 /** A transaction's position in an instrument's record chain. */
 export type ChainPlace = { readonly counter: number; readonly previous: Digest | null }

@@ -10,11 +10,11 @@ import { HeightArgument } from '../../engine/argument-types.ts'
 import { defineQuery } from '../../engine/contract.ts'
 import { object, Type } from '../../engine/type.ts'
 import { Instrument, KeyNumber } from '../arguments.ts'
-import { counterQuality, pick } from '../queries.ts'
+import { counterQuality, pick } from '../instruments/queries.ts'
 import { instruments } from '../records.ts'
-import { qualityOf, quantityOf, readingsOf } from '../verdicts.ts'
-import { Format, RECORD } from './arguments.ts'
-import { seriesInChain } from './series.ts'
+import { Format, RECORD } from '../v2-1/arguments.ts'
+import { seriesInChain } from '../v2-1/series.ts'
+import { qualityOf, quantityOf, readingsOf } from './verdicts.ts'
 
 export const verifyWith = (more: MoreFindings = (findings) => findings, read: RecordReader = readAnyRecord) =>
   defineQuery({

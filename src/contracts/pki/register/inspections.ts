@@ -9,10 +9,10 @@ import { Time } from '../../engine/argument-types.ts'
 import { defineMethod, type MethodContext } from '../../engine/contract.ts'
 import { type ObjectOf, object, Type } from '../../engine/type.ts'
 import { Instrument, Reason, Seals } from '../arguments.ts'
-import { entryOf, loadInstrument, pastTime } from '../instrument.ts'
+import { APPEND_EVENTS, appendCondition, type Room } from '../instruments/history.ts'
+import { entryOf, loadInstrument, pastTime } from '../keys/new-key.ts'
 import { causeOf } from '../v2-2/life-events.ts'
 import { ErrorPpm, Order, Position, RegisterText, Repairer } from './arguments.ts'
-import { APPEND_EVENTS, appendCondition, type Room } from './history.ts'
 import { licences } from './licences.ts'
 
 /** Inspections and repairs, and withdrawing a mistaken one. They serve instruments with and without keys. */

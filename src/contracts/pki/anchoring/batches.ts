@@ -16,12 +16,12 @@ import { Hash, Time } from '../../engine/argument-types.ts'
 import { type Ahead, defineMethod, type MethodContext } from '../../engine/contract.ts'
 import { object, Type } from '../../engine/type.ts'
 import { Clock, Counter, Format, Instrument, KeyNumber, Message, Signature } from '../arguments.ts'
-import { demandActive, isParty, loadInstrument, loadKey, NOT_ACTIVE } from '../instrument.ts'
-import { SIGNATURE_COST } from '../measuring-key.ts'
+import { SIGNATURE_COST } from '../keys/measuring-key.ts'
+import { demandActive, isParty, loadInstrument, loadKey, NOT_ACTIVE } from '../keys/new-key.ts'
 import { instruments, recordChains } from '../records.ts'
-import { type OpenSeries, seriesApart } from '../series.ts'
 import { examineRecord, signingKey } from '../tasks.ts'
-import { qualityOf, quantityOf, readingsOf } from '../verdicts.ts'
+import { type OpenSeries, seriesApart } from './series.ts'
+import { qualityOf, quantityOf, readingsOf } from './verdicts.ts'
 
 /**
  * Maximum number of records per anchored batch.

@@ -1,5 +1,5 @@
-import { isProblem } from '../../metrology/formats/frozen/problem.ts'
-import { parsePublicKey } from '../../metrology/formats/frozen/public-key.ts'
+import { isProblem } from '../../../metrology/formats/frozen/problem.ts'
+import { parsePublicKey } from '../../../metrology/formats/frozen/public-key.ts'
 import {
   defaultKey,
   type InstrumentKey,
@@ -7,17 +7,28 @@ import {
   NOW_KNOWN,
   standingOf,
   statusAt as statusOf,
-} from '../../metrology/rules/pki/key-status.ts'
-import { findingsOf } from '../../metrology/rules/pki/record-quality.ts'
-import { judgeRecord } from '../../metrology/rules/pki/record-verdict.ts'
-import type { RecordInput } from '../../metrology/rules/pki/signed-record.ts'
-import { HeightArgument, Limit, Time } from '../engine/argument-types.ts'
-import { defineQuery, type QueryContext } from '../engine/contract.ts'
-import { object, Type } from '../engine/type.ts'
-import { Approval, Clock, Counter, Curve, Format, Instrument, Key, KeyNumber, Message, Signature } from './arguments.ts'
-import { approvals, instruments, keyOwners, lastCounters } from './records.ts'
-import { type OpenSeries, seriesApart } from './series.ts'
-import { qualityOf, quantityOf, readingsOf } from './verdicts.ts'
+} from '../../../metrology/rules/pki/key-status.ts'
+import { findingsOf } from '../../../metrology/rules/pki/record-quality.ts'
+import { judgeRecord } from '../../../metrology/rules/pki/record-verdict.ts'
+import type { RecordInput } from '../../../metrology/rules/pki/signed-record.ts'
+import { HeightArgument, Limit, Time } from '../../engine/argument-types.ts'
+import { defineQuery, type QueryContext } from '../../engine/contract.ts'
+import { object, Type } from '../../engine/type.ts'
+import { type OpenSeries, seriesApart } from '../anchoring/series.ts'
+import { qualityOf, quantityOf, readingsOf } from '../anchoring/verdicts.ts'
+import {
+  Approval,
+  Clock,
+  Counter,
+  Curve,
+  Format,
+  Instrument,
+  Key,
+  KeyNumber,
+  Message,
+  Signature,
+} from '../arguments.ts'
+import { approvals, instruments, keyOwners, lastCounters } from '../records.ts'
 
 type Refusing = Pick<QueryContext<'pki/unknown-key'>, 'refuse'>
 

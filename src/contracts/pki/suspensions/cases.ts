@@ -20,12 +20,12 @@ import { Name, Time } from '../../engine/argument-types.ts'
 import { defineMethod, type MethodContext } from '../../engine/contract.ts'
 import { object, Type } from '../../engine/type.ts'
 import { Reason } from '../arguments.ts'
-import { entryOf, loadInstrument, loadKey, pastTime } from '../instrument.ts'
-import * as before from '../methods/lifecycle.ts'
+import { allOpenEntries, append } from '../instruments/history.ts'
+import { entryOf, loadInstrument, loadKey, pastTime } from '../keys/new-key.ts'
+import * as before from '../keys/revocation.ts'
+import { CaseName } from '../register/arguments.ts'
+import { SCOPE } from '../retired/suspensions.ts'
 import { causeOf } from '../v2-2/life-events.ts'
-import { SCOPE } from '../v2-3/suspensions.ts'
-import { CaseName } from './arguments.ts'
-import { allOpenEntries, append } from './history.ts'
 
 /** Opening and closing the cases for which an instrument is suspended. */
 

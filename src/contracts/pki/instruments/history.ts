@@ -5,10 +5,10 @@ import { verifiedUntilMs } from '../../../metrology/rules/pki/legal-life.ts'
 import { isBarred } from '../../../metrology/rules/pki/legal-status.ts'
 import { encodeCanonical } from '../../engine/canonical.ts'
 import type { MethodContext } from '../../engine/contract.ts'
-import { entryOf, HISTORY_MAX, REVOCATIONS_RESERVE_MAX, type Store } from '../instrument.ts'
+import { entryOf, HISTORY_MAX, REVOCATIONS_RESERVE_MAX, type Store } from '../keys/new-key.ts'
 import { instruments } from '../records.ts'
 import { causeOf, ENTRY_LENGTH } from '../v2-2/life-events.ts'
-import { listSerial } from '../v2-2/serials.ts'
+import { listSerial } from './serials.ts'
 
 /**
  * Appends to an instrument's history, so that whatever takes it out of use always finds room.

@@ -5,6 +5,7 @@ import { Time } from '../../engine/argument-types.ts'
 import { defineMethod, type MethodContext } from '../../engine/contract.ts'
 import { object, Type } from '../../engine/type.ts'
 import { Attested, Instrument, KeyNumber, NEW_KEY, Reason, Signature } from '../arguments.ts'
+import { SIGNATURE_COST } from './measuring-key.ts'
 import {
   admitKey,
   demandActive,
@@ -20,8 +21,7 @@ import {
   type Store,
   store,
   withKey,
-} from '../instrument.ts'
-import { SIGNATURE_COST } from '../measuring-key.ts'
+} from './new-key.ts'
 
 /** Emits the rotation event, and returns the method's result. */
 function announce(
