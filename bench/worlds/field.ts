@@ -4,7 +4,7 @@ import { DAY_MS } from '../../src/base/units.ts'
 import { fuel } from '../../src/contracts/fuel/contract.ts'
 import { type DispenserFinding, type FindingsRecord, OPEN_REFUELS_MAX } from '../../src/contracts/fuel/model.ts'
 import { identity } from '../../src/contracts/identity/index.ts'
-import { pki } from '../../src/contracts/pki/contract.ts'
+import { PKI_VERSIONS } from '../../src/contracts/pki/index.ts'
 import { readingStatement } from '../../src/metrology/rules/fuel/statements.ts'
 import type { Role } from '../../src/protocol/types/index.ts'
 import { type City, type Refuel, TANK_MICROLITRE } from './city.ts'
@@ -31,7 +31,7 @@ const ORGANIZATIONS: Organizations = [
 
 /** The fuel contract of one network, with its state in memory. */
 export class Field {
-  readonly #ledger = new MemoryLedger([fuel, identity, pki], fuel.version, ORGANIZATIONS)
+  readonly #ledger = new MemoryLedger([fuel, identity, ...PKI_VERSIONS], fuel.version, ORGANIZATIONS)
   readonly #world: World
   readonly #sequences: number[]
   /** Number of accepted readings per dispenser. */

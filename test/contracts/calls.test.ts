@@ -17,10 +17,6 @@ import type { changes as measuring13 } from '../../src/contracts/measuring/v1-3/
 import type { changes as measuring14 } from '../../src/contracts/measuring/v1-4/contract.ts'
 import type { changes as measuring15 } from '../../src/contracts/measuring/v1-5/contract.ts'
 import type { pki } from '../../src/contracts/pki/contract.ts'
-import type { changes as pki21 } from '../../src/contracts/pki/v2-1/contract.ts'
-import type { changes as pki22 } from '../../src/contracts/pki/v2-2/contract.ts'
-import type { changes as pki23 } from '../../src/contracts/pki/v2-3/contract.ts'
-import type { changes as pki24 } from '../../src/contracts/pki/v2-4/contract.ts'
 import type { privacy } from '../../src/contracts/privacy/index.ts'
 
 /** The compiler checks this test (`npm run check`). If it fails, run `npm run codegen`. */
@@ -40,7 +36,7 @@ interface Contracts {
     >,
     typeof measuring15
   >
-  readonly pki: Changed<Changed<Changed<Changed<typeof pki, typeof pki21>, typeof pki22>, typeof pki23>, typeof pki24>
+  readonly pki: ReturnType<typeof pki>
   readonly privacy: typeof privacy
 }
 

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { canonicalBytes } from '../../src/contracts/index.ts'
-import { HISTORY_MAX } from '../../src/contracts/pki/keys/new-key.ts'
-import { ENTRY_LENGTH } from '../../src/contracts/pki/v2-2/life-events.ts'
+import { ENTRY_LENGTH, HISTORY_MAX } from '../../src/contracts/pki/instruments/history.ts'
 import { standingOf, statusAt } from '../../src/metrology/rules/pki/key-status.ts'
 import { suspensionsOf } from '../../src/metrology/rules/pki/suspensions.ts'
 import { OPENED, RecallChain } from './pki-recall-chain.ts'

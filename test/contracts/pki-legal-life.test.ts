@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { encodeCanonical } from '../../src/contracts/engine/canonical.ts'
-import { HISTORY_MAX, REVOCATIONS_RESERVE_MAX } from '../../src/contracts/pki/keys/new-key.ts'
+import { HISTORY_MAX, REVOCATIONS_RESERVE_MAX } from '../../src/contracts/pki/instruments/history.ts'
 import { statusAt } from '../../src/metrology/rules/pki/key-status.ts'
 import { edl40Sml, LOCAL_2026 } from '../support/meter-records.ts'
 import { LifeChain } from './pki-life-chain.ts'

@@ -48,6 +48,16 @@ export const when = <const T extends readonly unknown[]>(applies: boolean, ...it
   applies ? items : []
 
 /**
+ * Returns today's method or query if a rule applies, and otherwise the one that it replaced. Call types describe the
+ * newest version, so the result has today's type.
+ */
+export const either = <Call extends Method | Query>(
+  applies: boolean,
+  today: Call,
+  retired: Method | Query,
+): NoInfer<Call> => (applies ? today : (retired as Call))
+
+/**
  * Returns one contract for each row of a table, oldest first. Each lacks the methods, queries and arguments of later
  * rows, and the events and refusals that none of its own methods and queries lists.
  * @param formerTexts oldest first
@@ -112,9 +122,8 @@ function callsOf<Call extends Method | Query>(
 }
 
 function without(names: readonly string[], args: Schema): Schema {
-  if (names.length === 0) return args
   const { properties = {} } = args
-  for (const name of names) assert(name in properties, `a version adds the argument ${name}, which the schema lacks`)
+  if (!names.some((name) => name in properties)) return args
   return object(Object.fromEntries(Object.entries(properties).filter(([name]) => !names.includes(name))))
 }
 

@@ -3,6 +3,8 @@ import { RECORD_LENGTH_MAX } from '../../metrology/formats/frozen/records/record
 import { KEY_USAGES } from '../../metrology/rules/pki/key-status.ts'
 import { Time } from '../engine/argument-types.ts'
 import { object, Type } from '../engine/type.ts'
+import { when } from '../engine/version-table.ts'
+import type { Rules } from './versions.ts'
 
 /** The contract's argument schemas. */
 
@@ -28,6 +30,11 @@ export const SEALS_MAX = 8
  * @limit characters. Beyond the limit: `runtime/invalid-arguments`
  */
 export const SEAL_LENGTH_MAX = 32
+/**
+ * Maximum number of records per anchored batch.
+ * @limit records. Beyond the limit: `runtime/invalid-arguments`
+ */
+export const BATCH_RECORDS_MAX = 1_048_576
 
 export const Instrument = Type.String({ minLength: 1, maxLength: 96, pattern: '^[A-Za-z0-9][A-Za-z0-9._:-]*$' })
 export const Approval = Type.String({ minLength: 1, maxLength: 96, pattern: '^[A-Za-z0-9][A-Za-z0-9._:/-]*$' })
@@ -52,13 +59,12 @@ export const Seals = Type.Array(
   },
 )
 
-export const Format = Type.Union([
-  Type.Literal('etalon-1'),
-  Type.Literal('etalon-2'),
-  Type.Literal('fabpki'),
-  Type.Literal('ocmf'),
-  Type.Literal('jws'),
-])
+const FIRST_FORMATS = ['etalon-1', 'etalon-2', 'fabpki', 'ocmf', 'jws'] as const
+const METER_FORMATS = ['alfen', 'pcdf', 'sml', 'mennekes', 'signed-meter-value'] as const
+
+export const formatArgument = (rules: Rules) =>
+  Type.Union([...FIRST_FORMATS, ...when(rules.readsMeterFormats, ...METER_FORMATS)].map(Type.Literal))
+
 export const Curve = Type.Union([
   Type.Literal('p256'),
   Type.Literal('p384'),
@@ -88,25 +94,32 @@ export const Usages = Type.Array(Usage, { minItems: 1, maxItems: KEY_USAGES.leng
 /** How an authority confirmed an instrument's key: on the instrument itself, or from a register. */
 export const Attested = Type.Union([Type.Literal('instrument'), Type.Literal('register')])
 
+/** The parts of a signed record. */
+export const recordArguments = (rules: Rules) => ({
+  format: formatArgument(rules),
+  message: Message,
+  signature: Type.Optional(Signature),
+  counter: Type.Optional(Counter),
+  timeMs: Type.Optional(Time),
+  clock: Type.Optional(Clock),
+})
+
 /**
  * The arguments for a new key. `pem` and `publicKey` both accept any encoding that formats/frozen/public-key.ts parses.
  */
-export const NEW_KEY = {
+export const newKeyArguments = (rules: Rules) => ({
   pem: Type.Optional(Key),
   publicKey: Type.Optional(Key),
   curve: Type.Optional(Curve),
   /** The new key's signature over the proof-of-possession statement. */
   possession: Type.Optional(Signature),
   /** A record signed with the new key. It proves possession for instruments that cannot sign arbitrary text. */
-  record: Type.Optional(
-    object({
-      format: Format,
-      message: Message,
-      signature: Type.Optional(Signature),
-      counter: Type.Optional(Counter),
-      timeMs: Type.Optional(Time),
-      clock: Type.Optional(Clock),
-    }),
-  ),
+  record: Type.Optional(object(recordArguments(rules))),
   validUntilMs: Type.Optional(Time),
-} as const
+})
+
+/**
+ * Selects an instrument and optionally a key. Without `key`, `suspend` and `resume` affect the whole instrument, while
+ * `revoke` and `retire` use its default key.
+ */
+export const SCOPE = { instrument: Instrument, key: Type.Optional(KeyNumber) } as const

@@ -1,9 +1,10 @@
-import type { Contract } from '../engine/contract.ts'
+import { versionsOf } from '../engine/version-table.ts'
 import { pki } from './contract.ts'
-import { pki21 } from './v2-1/contract.ts'
-import { pki22 } from './v2-2/contract.ts'
-import { pki23 } from './v2-3/contract.ts'
-import { pki24 } from './v2-4/contract.ts'
+import { FORMER_TEXTS } from './retired/texts.ts'
+import { VERSIONS } from './versions.ts'
 
 /** All versions of the contract, oldest first. */
-export const PKI_VERSIONS: readonly Contract[] = [pki, pki21, pki22, pki23, pki24]
+export const PKI_VERSIONS = versionsOf(VERSIONS, pki, FORMER_TEXTS)
+
+/** The methods of the newest version, whose schemas let a program check arguments before it submits them. */
+export const PKI_METHODS = PKI_VERSIONS.at(-1)?.methods as ReturnType<typeof pki>['methods']

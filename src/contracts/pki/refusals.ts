@@ -41,8 +41,8 @@ export const refusals = {
     remedy: 'Register the instrument under another id.',
   },
   'pki/history-full': {
-    title: "The instrument's history has reached the maximum number of events",
-    remedy: 'Register the instrument under another id. Revocations are still possible.',
+    title: "The instrument's history has no room for the event",
+    remedy: 'Register the instrument under another id. Suspensions, a rejection and revocations are still possible.',
   },
   'pki/unknown-organization': {
     title: 'The organization is not enrolled',
@@ -168,6 +168,97 @@ export const refusals = {
     title: "The contract's settings call for a type approval",
     remedy: 'Specify the type approval.',
   },
+  'pki/already-anchored': {
+    title: 'The organization has already anchored this root',
+    remedy: "Use the first transaction's receipt. The detail and the `anchoredRoot` query identify it.",
+  },
+  'pki/wrong-archive': {
+    title: "The call does not match the organization's current archive",
+    remedy: 'Read the current archive with the `archives` query. The detail gives its number.',
+  },
+  'pki/wrong-closing': {
+    title: "The closing does not follow the archive's latest one",
+    remedy: 'Submit each closing once, in order. A gateway reports when its archive is behind the ledger.',
+  },
+  'pki/already-recorded': {
+    title: 'This is already recorded for the instrument',
+    remedy: 'No action is needed. `etalon meter show` prints its history.',
+  },
+  'pki/bad-period': {
+    title: 'A period or deadline does not fit its start or its event',
+    remedy: 'Choose a later end. For a past period, also give its start.',
+  },
+  'pki/bad-exchange': {
+    title: "The exchange conflicts with one instrument's history",
+    remedy: 'Check both instruments and the time with `etalon meter show`.',
+  },
+  'pki/other-operator': {
+    title: 'Another organization operates the instrument',
+    remedy: 'Have the operator submit the call. The operator or an NMI can transfer the instrument.',
+  },
+  'pki/not-endorser': {
+    title: 'The organization has not endorsed the key',
+    remedy: 'Have the organization that endorsed the key correct its endorsement.',
+  },
+  'pki/expiry-extended': {
+    title: 'A new key cannot expire later than its predecessor',
+    remedy:
+      'Omit the expiry to keep the current one. If it has passed, have an authority set a new verification period first.',
+  },
+  'pki/own-instrument': {
+    title: 'An authority cannot judge an instrument that its organization made, operates or has operated',
+    remedy: 'Have another authority submit the call.',
+  },
+  'pki/suspension-reserved': {
+    title: 'The suspension is reserved to the organization that imposed it',
+    remedy: 'Have that organization or an NMI lift it.',
+  },
+  'pki/too-many-suspensions': {
+    title: 'The instrument has reached the maximum number of suspensions',
+    remedy: 'Have one of them lifted first. `etalon meter show` lists them.',
+  },
+  'pki/ambiguous-case': {
+    title: 'It is not clear which of the open cases to close',
+    remedy: 'Name the case with `--case`. `etalon meter show` lists them.',
+  },
+  'pki/later-event': {
+    title: 'The time is before a later suspension or broken seal',
+    remedy: 'Choose a time at or after that event.',
+  },
+  'pki/rejected': {
+    title: 'The instrument was rejected when the period begins',
+    remedy: 'Record the verification with `etalon meter inspect`, which also ends the rejection.',
+  },
+  'pki/not-registrar': {
+    title: "The id belongs to another authority's register",
+    remedy: 'Have the registrar or an NMI submit the call, or choose another id.',
+  },
+  'pki/not-own-entry': {
+    title: "The entry is not one of the organization's own inspections, repairs, periods or seals",
+    remedy: "Check the entry's number with `etalon meter show`.",
+  },
+  'pki/unknown-licence': {
+    title: 'No repairer has this mark',
+    remedy: "Give the mark with its issuer's prefix, or record the licence with `etalon meter license`.",
+  },
+  'pki/not-licensed': {
+    title: "The repairer's licence does not cover this type of instrument at that time",
+    remedy: "Check the date and the licence's terms with `etalon query pki licence`.",
+  },
+  'pki/not-repairer': {
+    title: 'Only the licensed organization or an authority can report a repair',
+    remedy: 'Report the repair to an authority.',
+  },
+  'pki/not-issuer': {
+    title: 'Another authority issued the licence',
+    remedy: 'Have the issuer or an NMI submit the call.',
+  },
+  'pki/own-licence': {
+    title: 'An organization cannot grant or change its own licence',
+    remedy: 'Have another authority license it.',
+  },
+  'pki/licence-full': {
+    title: 'The licence has reached the maximum number of terms',
+    remedy: 'License the repairer under another mark.',
+  },
 } as const satisfies Refusals
-
-export type PkiRefusal = keyof typeof refusals

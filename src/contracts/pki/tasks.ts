@@ -39,11 +39,11 @@ const examining =
     return { signed: { ...signed, seals: [] }, cryptographic, messageHash: hashText(crypto, input.message) }
   }
 
-/** Reads and verifies a record, as pki 2.0.0 does. */
+/** Reads and verifies a record of the formats before `readsMeterFormats`. */
 export const examineRecord = examining(readRecord)
 /** Reads and verifies a record of any format. */
 export const examineAnyRecord = examining(readAnyRecord)
-/** Reads and verifies a record, as pki 2.2.0 does. */
+/** Reads and verifies a record of any format, under `readsIsoTimes`. */
 export const examineIsoTimedRecord = examining(readIsoTimedRecord)
 
 /** The arguments common to all methods that add a key. */

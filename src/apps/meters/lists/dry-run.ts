@@ -8,7 +8,7 @@ import { canonicalBytes } from '../../../contracts/engine/canonical.ts'
 import type { Json } from '../../../contracts/engine/contract.ts'
 import type { Execution } from '../../../contracts/engine/interface.ts'
 import { identity } from '../../../contracts/identity/index.ts'
-import { pki } from '../../../contracts/pki/contract.ts'
+import { PKI_VERSIONS } from '../../../contracts/pki/index.ts'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
 import { decodeTransaction, isRefused } from '../../../protocol/codec/transaction.ts'
 import type { StateReader } from '../../../protocol/ports.ts'
@@ -53,9 +53,9 @@ export class DryRun {
     const call = decodeTransaction({ networkId: client.light.networkId, sha256: nativeSuite.sha256 }, bytes)
     if (isRefused(call)) throw new EtalonError(call.refused, call.detail)
     // Load only `identity` and `pki`, because the genesis may name other contracts that this program does not have.
-    const contracts = { pki: genesis.contracts?.pki ?? pki.version }
+    const contracts = genesis.contracts?.pki === undefined ? {} : { pki: genesis.contracts.pki }
     const runtime = createRuntime({
-      contracts: [identity, pki],
+      contracts: [identity, ...PKI_VERSIONS],
       suite: nativeSuite,
       genesis: { ...genesis, contracts },
     })

@@ -1,7 +1,7 @@
 import { defined } from '../../../base/defined.ts'
 import { IN_FLIGHT_MAX } from '../../../client/calls/sender.ts'
 import type { Schema } from '../../../contracts/engine/type.ts'
-import { enter } from '../../../contracts/pki/model.ts'
+import { PKI_METHODS } from '../../../contracts/pki/index.ts'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
 import { authorityOf, isAt } from '../../../metrology/rules/pki/register.ts'
 import { pumpOf } from '../../fuel/index.ts'
@@ -71,7 +71,7 @@ export class Edition implements Action<Entry> {
   readonly fields = ENTRY_FIELDS
   readonly needs = ['instrument'] as const
   /** A later edition may lack the type. */
-  readonly schema: Schema = { ...enter.args, required: ['instrument'] }
+  readonly schema: Schema = { ...PKI_METHODS.enter.args, required: ['instrument'] }
   /** The ids of the instruments that the applied rows change, by the kind of change. */
   readonly changes = Object.fromEntries(CHANGES.map((it) => [it, [] as string[]])) as Readonly<Record<Change, string[]>>
   /** The instruments whose row has something other than a number as its pump. */

@@ -1,7 +1,6 @@
 import { Compile } from 'typebox/compile'
 import { explain } from '../../../contracts/engine/schema.ts'
-import { changes as before } from '../../../contracts/pki/v2-3/contract.ts'
-import { changes } from '../../../contracts/pki/v2-4/contract.ts'
+import { PKI_METHODS } from '../../../contracts/pki/index.ts'
 import type { Row } from '../../common/table/records.ts'
 import { BadRow, type Cells } from '../readers/lists/cells.ts'
 import type { ListFile } from '../readers/lists/list-file.ts'
@@ -10,12 +9,10 @@ import { Duplicates } from './duplicates.ts'
 import type { ReadRow } from './list-run.ts'
 import type { Tally } from './tally.ts'
 
-export const METHODS = { ...before.methods, ...changes.methods }
-
 export type Reader = (row: Row) => AnyRequest | Refusal
 
 export function readerFor(action: AnyAction, cellsOf: (row: Row) => Cells): Reader {
-  const schema = action.schema ?? METHODS[action.method].args
+  const schema = action.schema ?? PKI_METHODS[action.method].args
   const validator = Compile(schema)
   return (row) => {
     try {

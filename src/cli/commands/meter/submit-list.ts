@@ -7,7 +7,6 @@ import {
   DryRun,
   historyRows,
   type ListFile,
-  METHODS,
   openList,
   REPORT_TITLES,
   Registry,
@@ -24,6 +23,7 @@ import { EtalonError } from '../../../base/errors.ts'
 import { TIMER_MS_MAX } from '../../../base/units.ts'
 import { Sender } from '../../../client/calls/sender.ts'
 import { bulkDialersOf } from '../../../client/transport/failover.ts'
+import { PKI_METHODS } from '../../../contracts/pki/index.ts'
 import { refuseExisting } from '../../../node/files/new-file.ts'
 import type { SubmitOptions } from '../../command.ts'
 import { CheckFailed, EXIT, printResult, readDuration, say, sayError, usage, WaitText } from '../../output.ts'
@@ -45,7 +45,7 @@ export async function openSession(method: ListMethod, options: SubmitOptions, su
   const client = readerOf(options, submitting.submitter)
   const height = await client.height()
   const registry = new Registry(client, height, stop.signal)
-  const { roles, signed } = METHODS[method]
+  const { roles, signed } = PKI_METHODS[method]
   const submitter = { organization, roles: await registry.demandRole(organization, roles) }
   if (signed === true && submitting.submitter.token !== undefined) {
     throw usage(`${method} needs a member's signature`, 'Use --key FILE instead of the token.')

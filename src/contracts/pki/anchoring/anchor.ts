@@ -2,33 +2,50 @@ import { isProblem } from '../../../metrology/formats/frozen/problem.ts'
 import { judgeInAllZones } from '../../../metrology/rules/pki/batch-verdict.ts'
 import { assess, isNew } from '../../../metrology/rules/pki/findings/findings.ts'
 import { ZONES } from '../../../metrology/rules/pki/findings/times.ts'
-import type { MoreFindings } from '../../../metrology/rules/pki/findings/verification.ts'
+import { withVerification } from '../../../metrology/rules/pki/findings/verification.ts'
+import { defaultKey, keyOf } from '../../../metrology/rules/pki/key-status.ts'
 import { judgedTime, judgeKey } from '../../../metrology/rules/pki/record-verdict.ts'
 import type { SignedRecord } from '../../../metrology/rules/pki/signed-record.ts'
 import type { TimeMs } from '../../../protocol/types/index.ts'
-import { defineMethod } from '../../engine/contract.ts'
+import { type Ahead, defineMethod } from '../../engine/contract.ts'
 import { object, Type } from '../../engine/type.ts'
-import { Instrument, KeyNumber } from '../arguments.ts'
+import { Instrument, KeyNumber, recordArguments } from '../arguments.ts'
+import { loadInstrument, loadKey, NOT_ACTIVE } from '../instruments/instrument.ts'
 import { SIGNATURE_COST } from '../keys/measuring-key.ts'
-import { loadInstrument, loadKey, NOT_ACTIVE } from '../keys/new-key.ts'
-import { examineAnyRecord, signingKey } from '../tasks.ts'
-import { RECORD } from '../v2-1/arguments.ts'
-import { demandEntitled, RECORD_AHEAD } from './batches.ts'
-import type { OpenSeries } from './series.ts'
+import { instruments, recordChains } from '../records.ts'
+import { examineAnyRecord, examineIsoTimedRecord, examineRecord, signingKey } from '../tasks.ts'
+import type { Rules } from '../versions.ts'
+import { demandEntitled } from './entitlement.ts'
+import { openSeries } from './series.ts'
 import { qualityOf, quantityOf, readingsOf } from './verdicts.ts'
 
-export const anchorIn = (
-  openSeries: OpenSeries,
-  more: MoreFindings = (findings) => findings,
-  examine: typeof examineAnyRecord = examineAnyRecord,
-) =>
-  defineMethod({
+/**
+ * Ahead-of-time hints for anchoring a record: the state keys that the call reads, and the public key that its signature
+ * check will probably use.
+ */
+const RECORD_AHEAD: Omit<Ahead<{ readonly instrument: string; readonly key?: number | undefined }>, 'task'> = {
+  keys: ({ instrument }) => [`pki/${instruments.key(instrument)}`, `pki/${recordChains.key(instrument)}`],
+  input({ state }, { instrument, key: wanted }) {
+    const record = instruments.get(state, instrument)
+    const key = record && keyOf(record, wanted ?? defaultKey(record))
+    return key && signingKey(key)
+  },
+}
+
+function taskOf(rules: Rules): typeof examineRecord {
+  if (!rules.readsMeterFormats) return examineRecord
+  return rules.readsIsoTimes ? examineIsoTimedRecord : examineAnyRecord
+}
+
+/** All of `anchor` but its handler. */
+export const anchorDeclaration = (rules: Rules) =>
+  ({
     summary:
       'Anchors one signed record from an instrument. Counters must increase. Gaps are reported and replays are refused.',
-    args: object({ instrument: Instrument, key: Type.Optional(KeyNumber), ...RECORD }),
+    args: object({ instrument: Instrument, key: Type.Optional(KeyNumber), ...recordArguments(rules) }),
     roles: 'any',
     cost: SIGNATURE_COST,
-    ahead: { task: examine, ...RECORD_AHEAD },
+    ahead: { task: taskOf(rules), ...RECORD_AHEAD },
     events: ['pki/anchored'],
     refusals: [
       'pki/unknown-instrument',
@@ -41,10 +58,15 @@ export const anchorIn = (
       'pki/counter-replayed',
       'pki/bad-signature',
     ],
+  }) as const
+
+export const anchor = (rules: Rules) =>
+  defineMethod({
+    ...anchorDeclaration(rules),
     handler(ctx, { key: wanted, instrument, format }) {
       const record = loadInstrument(ctx, instrument)
       const key = loadKey(ctx, record, wanted)
-      const examined = ctx.run(examine, signingKey(key))
+      const examined = ctx.run(taskOf(rules), signingKey(key))
       if (isProblem(examined)) return ctx.refuse('pki/bad-record', examined.problem)
       const { signed, cryptographic, messageHash } = examined
       if (signed.unchecked !== undefined) return ctx.refuse('pki/bad-record', signed.unchecked)
@@ -52,7 +74,7 @@ export const anchorIn = (
       if (counter === undefined) return ctx.refuse('pki/counter-missing', `the format ${format} contains no counter`)
       const judgedMs = statedTime(signed, ctx.timeMs)
       demandEntitled(ctx, record, key, judgedMs, counterSigned)
-      const series = openSeries(ctx.state, instrument, key.number)
+      const series = openSeries(ctx.state, rules, instrument, key.number)
       const last = series.counters[stream]
       if (!isNew(signed, last)) {
         return ctx.refuse('pki/counter-replayed', `the last counter of key ${key.number} is ${last?.counter}`)
@@ -65,9 +87,9 @@ export const anchorIn = (
       }
       const latestMs = ctx.timeMs + ctx.parameters.clockDriftMsMax
       const { findings: own, gap, state } = assess(signed, { curve: key.curve, serial: record.serial, last, latestMs })
-      const findings = more(own, record, signed, ctx.timeMs)
+      const findings = rules.reportsExpiredVerification ? withVerification(own, record, signed, ctx.timeMs) : own
       const now = { height: ctx.height, timeMs: ctx.timeMs, ...state }
-      const inInstrument = series.append(ctx, Object.assign({}, series.counters, { [stream]: now }))
+      const inInstrument = series.append(ctx, 'record', Object.assign({}, series.counters, { [stream]: now }))
       const { number } = key
       const { organization } = ctx.caller
       ctx.emit('pki/anchored', {

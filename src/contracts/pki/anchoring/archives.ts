@@ -5,7 +5,7 @@ import {
   NO_DIGEST,
 } from '../../../metrology/rules/pki/archive.ts'
 import { Hash, Name, PAGE_MAX } from '../../engine/argument-types.ts'
-import { defineMethod, defineQuery, type Refusals } from '../../engine/contract.ts'
+import { defineMethod, defineQuery } from '../../engine/contract.ts'
 import { table } from '../../engine/table.ts'
 import { object, Type } from '../../engine/type.ts'
 
@@ -20,22 +20,6 @@ const endedArchives = table<ArchiveRecord, [organization: string, archive: numbe
 const closings = table<ClosingRecord, [organization: string, archive: number, closing: number]>('closings')
 
 const Ordinal = Type.Integer({ minimum: 1, maximum: Number.MAX_SAFE_INTEGER })
-
-export const archiveEvents = {
-  'pki/archive-opened': 'An organization opened an archive, which ends its previous one: organization and archive.',
-  'pki/archive-closed': 'An archive was closed: organization, archive, closing number and root.',
-} as const
-
-export const archiveRefusals = {
-  'pki/wrong-archive': {
-    title: "The call does not match the organization's current archive",
-    remedy: 'Read the current archive with the `archives` query. The detail gives its number.',
-  },
-  'pki/wrong-closing': {
-    title: "The closing does not follow the archive's latest one",
-    remedy: 'Submit each closing once, in order. A gateway reports when its archive is behind the ledger.',
-  },
-} as const satisfies Refusals
 
 export const openArchive = defineMethod({
   summary: "Opens the calling organization's next archive, and ends its current one. `archive` is the new number.",
@@ -86,20 +70,19 @@ export const closeArchive = defineMethod({
   },
 })
 
-export const archiveQueries = {
-  archives: defineQuery({
-    summary: "Each organization's current archive with its latest closing, starting after the name `after`.",
-    args: object({ after: Type.Optional(Name), limit: Type.Optional(Type.Integer({ minimum: 1, maximum: PAGE_MAX })) }),
-    refusals: [],
-    handler: (ctx, page) => archives.list(ctx, page),
-  }),
-  archive: defineQuery({
-    summary: "An organization's archive by number, even if it has ended, or null if there is none.",
-    args: object({ organization: Name, archive: Ordinal }),
-    refusals: [],
-    handler(ctx, { organization, archive }) {
-      const current = archives.get(ctx.state, organization)
-      return current?.archive === archive ? current : (endedArchives.get(ctx.state, [organization, archive]) ?? null)
-    },
-  }),
-}
+export const archiveList = defineQuery({
+  summary: "Each organization's current archive with its latest closing, starting after the name `after`.",
+  args: object({ after: Type.Optional(Name), limit: Type.Optional(Type.Integer({ minimum: 1, maximum: PAGE_MAX })) }),
+  refusals: [],
+  handler: (ctx, page) => archives.list(ctx, page),
+})
+
+export const archiveQuery = defineQuery({
+  summary: "An organization's archive by number, even if it has ended, or null if there is none.",
+  args: object({ organization: Name, archive: Ordinal }),
+  refusals: [],
+  handler(ctx, { organization, archive }) {
+    const current = archives.get(ctx.state, organization)
+    return current?.archive === archive ? current : (endedArchives.get(ctx.state, [organization, archive]) ?? null)
+  },
+})

@@ -1,9 +1,9 @@
 import type { Digest } from '../../../protocol/types/index.ts'
 import { Hash, Name } from '../../engine/argument-types.ts'
-import { defineMethod, defineQuery, type Moment, type Refusals } from '../../engine/contract.ts'
+import { defineMethod, defineQuery, type Moment } from '../../engine/contract.ts'
 import { table } from '../../engine/table.ts'
 import { object, Type } from '../../engine/type.ts'
-import { BATCH_RECORDS_MAX } from './batches.ts'
+import { BATCH_RECORDS_MAX } from '../arguments.ts'
 
 /**
  * Fleet batches: a single Merkle root over records from any number of instruments. The network never sees the records.
@@ -17,18 +17,6 @@ const anchoredRoots = table<
   Moment & { readonly transaction: Digest; readonly count: number },
   [organization: string, root: Digest]
 >('roots')
-
-export const fleetEvents = {
-  'pki/records-anchored':
-    'A fleet batch: the tree root over records from any instruments, the record count, and the organization. Signatures and counters were not checked.',
-} as const
-
-export const fleetRefusals = {
-  'pki/already-anchored': {
-    title: 'The organization has already anchored this root',
-    remedy: "Use the first transaction's receipt. The detail and the `anchoredRoot` query identify it.",
-  },
-} as const satisfies Refusals
 
 export const anchorRecords = defineMethod({
   summary: 'Anchors records from any instruments by their RFC 6962 tree root. Checks neither signatures nor counters.',

@@ -1,28 +1,46 @@
 import type { Digest } from '../../../protocol/types/index.ts'
 import type { MethodContext, StateView } from '../../engine/contract.ts'
-import { type CountersRecord, lastCounters, recordChains } from '../records.ts'
+import { table } from '../../engine/table.ts'
+import { type CountersRecord, lastCounters, type RecordChain, recordChains } from '../records.ts'
+import type { Rules } from '../versions.ts'
+
+/** The tail of a chain. It may also hold the number and the counters of the key that signed last. */
+type ChainEnd = RecordChain & { readonly key?: number; readonly counters?: CountersRecord }
+
+const ends = table<ChainEnd>(recordChains.name)
 
 /** A transaction's position in an instrument's record chain. */
-export type ChainPlace = { readonly counter: number; readonly previous: Digest | null }
+type ChainPlace = { readonly counter: number; readonly previous: Digest | null }
 
 /** The stored state of the records that one key has signed. */
-export interface Series {
+interface Series {
   readonly counters: CountersRecord
   /** Stores the counters, and appends the transaction to the instrument's chain. */
-  append(ctx: Pick<MethodContext, 'state' | 'transaction'>, counters: CountersRecord): ChainPlace
+  append(ctx: Pick<MethodContext, 'state' | 'transaction'>, kind: 'record' | 'batch', now: CountersRecord): ChainPlace
 }
 
-/** Loads a series. Each contract version has its own storage layout. */
-export type OpenSeries = (state: StateView, instrument: string, key: number) => Series
-
-/** The layout of pki 2.0.0, which stores the counters separately from the chain's tail. */
-export const seriesApart: OpenSeries = (state, instrument, key) => ({
-  counters: lastCounters.get(state, [instrument, key]) ?? {},
-  append(ctx, counters) {
-    lastCounters.set(ctx.state, [instrument, key], counters)
-    const end = recordChains.get(state, instrument)
-    const counter = (end?.counter ?? 0) + 1
-    recordChains.set(ctx.state, instrument, { counter, last: ctx.transaction })
-    return { counter, previous: end?.last ?? null }
-  },
-})
+/**
+ * Loads a key's series. Its counters are in a row of their own, in the chain's tail, or in both. Without
+ * `storesCountersTwice`, only the key that signed last has them in the tail, and only until the instrument has a batch
+ * or a record from before `keepsCountersInChain`.
+ */
+export function openSeries(state: StateView, rules: Rules, instrument: string, key: number): Series {
+  const end = ends.get(state, instrument)
+  const tail = rules.keepsCountersInChain && end?.key !== undefined ? { ...end, key: end.key } : undefined
+  return {
+    counters: (tail?.key === key ? tail.counters : end && lastCounters.get(state, [instrument, key])) ?? {},
+    append(ctx, kind, counters) {
+      const isOtherKey = tail !== undefined && tail.key !== key
+      // The tail may have the only copy of that key's counters.
+      if (isOtherKey) lastCounters.set(ctx.state, [instrument, tail.key], tail.counters ?? {})
+      const mayMoveToTail = rules.keepsCountersInChain && kind === 'record' && (end === undefined || tail !== undefined)
+      if (rules.storesCountersTwice || !mayMoveToTail) lastCounters.set(ctx.state, [instrument, key], counters)
+      else if (isOtherKey) lastCounters.delete(ctx.state, [instrument, key])
+      const counter = (end?.counter ?? 0) + 1
+      const last = ctx.transaction
+      const isInTail = rules.storesCountersTwice || mayMoveToTail
+      ends.set(ctx.state, instrument, isInTail ? { counter, counters, key, last } : { counter, last })
+      return { counter, previous: end?.last ?? null }
+    },
+  }
+}

@@ -30,3 +30,9 @@ export function quantityOf({ quantity }: SignedRecord): Json {
   const members = Object.entries(quantity).filter(([, text]) => text !== undefined)
   return Object.fromEntries(members) as Json
 }
+
+export function counterQuality(counter: number | undefined, last: number | undefined): string {
+  if (counter === undefined) return 'not-stated'
+  if (last === undefined || counter === last + 1) return 'next'
+  return counter > last ? 'gap' : 'not-new'
+}

@@ -1,5 +1,5 @@
 import { Hash, Name, Time } from '../../engine/argument-types.ts'
-import { defineMethod } from '../../engine/contract.ts'
+import { defineMethod, defineQuery } from '../../engine/contract.ts'
 import { object, Type } from '../../engine/type.ts'
 import { organizations } from '../../identity/model.ts'
 import { Approval, InstrumentType, Reason } from '../arguments.ts'
@@ -65,5 +65,14 @@ export const withdrawType = defineMethod({
     approvals.set(ctx.state, approval, { ...record, withdrawn })
     ctx.emit('pki/type-withdrawn', { approval, organization, reason, by: ctx.caller.member })
     return { approval }
+  },
+})
+
+export const typeApproval = defineQuery({
+  summary: 'A type approval.',
+  args: object({ approval: Approval }),
+  refusals: ['pki/unknown-approval'],
+  handler(ctx, { approval }) {
+    return approvals.need(ctx, approval, 'pki/unknown-approval')
   },
 })

@@ -1,25 +1,13 @@
-import { defaultKey, type InstrumentRecord, type KeyUsage, keyOf } from '../../../metrology/rules/pki/key-status.ts'
+import type { InstrumentRecord, KeyUsage } from '../../../metrology/rules/pki/key-status.ts'
 import { verifiedUntilMs } from '../../../metrology/rules/pki/legal-life.ts'
 import type { TimeMs } from '../../../protocol/types/index.ts'
-import type { Json, Method } from '../../engine/contract.ts'
-import { instruments } from '../records.ts'
+import type { MethodContext } from '../../engine/contract.ts'
+import type { Rules } from '../versions.ts'
 
 /**
  * Ensures that a new key expires no later than its predecessor. If the predecessor has already expired, the new key may
  * instead last until the end of the current verification period.
  */
-
-interface NewKey {
-  readonly instrument: string
-  readonly key?: number
-  readonly usages?: readonly KeyUsage[]
-  readonly validUntilMs?: TimeMs
-}
-
-type UsagesOf = (args: NewKey, record: InstrumentRecord) => readonly KeyUsage[]
-
-export const ofAddedKey: UsagesOf = ({ usages = ['measure'] }) => usages
-export const ofReplacedKey: UsagesOf = ({ key }, record) => keyOf(record, key ?? defaultKey(record))?.usages ?? []
 
 /**
  * Returns the latest allowed expiry for a new key, which is normally its predecessor's expiry. If that has passed, the
@@ -35,22 +23,27 @@ function latestExpiryMs(record: InstrumentRecord, usages: readonly KeyUsage[], n
   return expiryMs > nowMs ? expiryMs : Math.max(expiryMs, verifiedUntilMs(record, nowMs) ?? 0)
 }
 
-/** Wraps a method so that its new key's expiry defaults to `latestExpiryMs`, and cannot be later than that. */
-export const keepingExpiry = <A, J extends Json, R extends string>(
-  method: Method<A, J, R>,
-  usagesOf: UsagesOf,
-): Method<A, J, R | 'pki/expiry-extended'> => ({
-  ...method,
-  refusals: [...method.refusals, 'pki/expiry-extended'],
-  handler(ctx, args: NewKey) {
-    const record = instruments.get(ctx.state, args.instrument)
-    const latestMs = record && latestExpiryMs(record, usagesOf(args, record), ctx.timeMs)
-    if (latestMs === undefined || latestMs === Number.POSITIVE_INFINITY) return method.handler(ctx, args as never)
-    const inherited = latestMs > ctx.timeMs ? { validUntilMs: latestMs } : {}
-    const given = { ...inherited, ...args }
-    // Run the method first, so that its own refusals take precedence. A refusal below discards its changes.
-    const result = method.handler(ctx, given as never)
-    if (given.validUntilMs !== undefined && given.validUntilMs <= latestMs) return result
-    return ctx.refuse('pki/expiry-extended', `a new key of ${args.instrument} must expire at ${latestMs} or before`)
-  },
-})
+/** When a new key expires, and the latest time that it may. */
+interface Expiry {
+  readonly validUntilMs: TimeMs | null
+  readonly latestMs: TimeMs
+}
+
+/** @param wantedMs the expiry in the call's arguments. It defaults to the latest one that is allowed */
+export function expiryOf(
+  { timeMs }: Pick<MethodContext, 'timeMs'>,
+  rules: Rules,
+  record: InstrumentRecord,
+  usages: readonly KeyUsage[],
+  wantedMs: TimeMs | undefined,
+): Expiry {
+  const latestMs = rules.keepsExpiry ? latestExpiryMs(record, usages, timeMs) : Number.POSITIVE_INFINITY
+  const inheritedMs = Number.isFinite(latestMs) && latestMs > timeMs ? latestMs : null
+  return { validUntilMs: wantedMs ?? inheritedMs, latestMs }
+}
+
+/** A method calls this last, because its other refusals take precedence. */
+export function demandExpiryKept(ctx: MethodContext<'pki/expiry-extended'>, instrument: string, expiry: Expiry): void {
+  if ((expiry.validUntilMs ?? Number.POSITIVE_INFINITY) > expiry.latestMs)
+    ctx.refuse('pki/expiry-extended', `a new key of ${instrument} must expire at ${expiry.latestMs} or before`)
+}

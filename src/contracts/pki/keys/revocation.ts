@@ -1,9 +1,16 @@
-import { invalidSinceMs, isOver, isSuspended, standingOf } from '../../../metrology/rules/pki/key-status.ts'
+import { invalidSinceMs, isOver, standingOf } from '../../../metrology/rules/pki/key-status.ts'
 import { Time } from '../../engine/argument-types.ts'
 import { defineMethod } from '../../engine/contract.ts'
 import { object, Type } from '../../engine/type.ts'
-import { Instrument, KeyNumber, Reason } from '../arguments.ts'
-import { entryOf, isParty, loadInstrument, loadKey, pastTime, type Store, store } from './new-key.ts'
+import { when } from '../../engine/version-table.ts'
+import { Reason, SCOPE } from '../arguments.ts'
+import { announceChange, changeEvents } from '../instruments/announcements.ts'
+import { demandRegistrar, isParty } from '../instruments/callers.ts'
+import { causeOf, entryOf, pastTime, store } from '../instruments/history.ts'
+import { loadInstrument, loadKey, named } from '../instruments/instrument.ts'
+import { storeRevocation } from '../instruments/room.ts'
+import { isRemoved, remove } from '../register/removal.ts'
+import type { Rules } from '../versions.ts'
 
 /**
  * Maximum number of revocations per key. Each one after the first must declare the key invalid from an earlier time.
@@ -11,75 +18,13 @@ import { entryOf, isParty, loadInstrument, loadKey, pastTime, type Store, store 
  */
 export const REVOCATIONS_MAX = 8
 
-/**
- * Selects an instrument and optionally a key. Without `key`, `suspend` and `resume` affect the whole instrument, while
- * `revoke` and `retire` use its default key.
- */
-const SCOPE = { instrument: Instrument, key: Type.Optional(KeyNumber) } as const
-
-export const named = (instrument: string, key: number | null): string =>
-  key === null ? instrument : `key ${key} of ${instrument}`
-
-export const suspend = defineMethod({
-  summary:
-    'Suspends a key, or an instrument with all its keys, as of the block or an earlier time, until it is resumed.',
-  args: object({ ...SCOPE, reason: Reason, sinceMs: Type.Optional(Time) }),
-  roles: ['nmi', 'notified-body', 'surveillance'],
-  signed: true,
-  events: ['pki/suspended'],
-  refusals: [
-    'pki/unknown-instrument',
-    'pki/unknown-key',
-    'pki/wrong-state',
-    'pki/already-suspended',
-    'pki/invalid-since-in-future',
-    'pki/history-full',
-  ],
-  handler(ctx, { instrument, key = null, reason, sinceMs }) {
-    const record = loadInstrument(ctx, instrument)
-    const keys = key === null ? record.keys : [loadKey(ctx, record, key)]
-    const standings = keys.map(({ number }) => standingOf(record, number))
-    if (!standings.some((standing) => standing !== 'proposed' && !isOver(standing))) {
-      return ctx.refuse('pki/wrong-state', `the status of ${named(instrument, key)} is ${standings.join(', ')}`)
-    }
-    if (isSuspended(record.history, key)) {
-      return ctx.refuse('pki/already-suspended', `${named(instrument, key)} is already suspended`)
-    }
-    const since = pastTime(ctx, sinceMs)
-    store(ctx, record, entryOf(ctx, 'suspended', key, { sinceMs: since, reason }))
-    const { organization, member: by } = ctx.caller
-    ctx.emit('pki/suspended', { instrument, number: key, organization, reason, sinceMs: since, by })
-    return { instrument, key, sinceMs: since }
-  },
-})
-
-export const resume = defineMethod({
-  summary: 'Lifts the suspension of a key or an instrument.',
-  args: object({ ...SCOPE, reason: Type.Optional(Reason) }),
-  roles: ['nmi', 'notified-body'],
-  signed: true,
-  events: ['pki/resumed'],
-  refusals: ['pki/unknown-instrument', 'pki/unknown-key', 'pki/not-suspended', 'pki/history-full'],
-  handler(ctx, { instrument, key = null, reason = '' }) {
-    const record = loadInstrument(ctx, instrument)
-    if (key !== null) loadKey(ctx, record, key)
-    if (!isSuspended(record.history, key)) {
-      return ctx.refuse('pki/not-suspended', `${named(instrument, key)} is not suspended`)
-    }
-    store(ctx, record, entryOf(ctx, 'resumed', key, { reason }))
-    const { organization, member: by } = ctx.caller
-    ctx.emit('pki/resumed', { instrument, number: key, organization, reason, by })
-    return { instrument, key, sinceMs: ctx.timeMs }
-  },
-})
-
-export const revokeWith = (store: Store) =>
+export const revoke = (rules: Rules) =>
   defineMethod({
     summary: 'Revokes a key as of the block time or earlier. A later revocation can only move that time back.',
     args: object({ ...SCOPE, reason: Reason, invalidSinceMs: Time }),
     roles: ['nmi', 'manufacturer'],
     signed: true,
-    events: ['pki/revoked'],
+    events: ['pki/revoked', ...changeEvents(rules)],
     refusals: [
       'pki/unknown-instrument',
       'pki/unknown-key',
@@ -101,32 +46,46 @@ export const revokeWith = (store: Store) =>
       if (known !== undefined && (since >= known || count >= REVOCATIONS_MAX)) {
         return ctx.refuse('pki/already-revoked', `${named(instrument, number)} is invalid since ${known}`)
       }
-      store(ctx, record, entryOf(ctx, 'revoked', number, { sinceMs: since, reason }))
+      const after = storeRevocation(ctx, rules, record, entryOf(ctx, 'revoked', number, { sinceMs: since, reason }))
       ctx.emit('pki/revoked', { instrument, number, organization, reason, invalidSinceMs: since, by })
+      announceChange(ctx, rules, after)
       return { instrument, key: number, status: 'revoked', invalidSinceMs: since }
     },
   })
 
-export const revoke = revokeWith(store)
-
-export const retire = defineMethod({
-  summary: 'Retires a key, for example because the instrument is out of service. Earlier signatures stay valid.',
-  args: object({ ...SCOPE, reason: Type.Optional(Reason) }),
-  roles: 'any',
-  signed: true,
-  events: ['pki/retired'],
-  refusals: ['pki/unknown-instrument', 'pki/unknown-key', 'pki/not-operator', 'pki/wrong-state', 'pki/history-full'],
-  handler(ctx, { instrument, key: wanted, reason = '' }) {
-    const record = loadInstrument(ctx, instrument)
-    const { number } = loadKey(ctx, record, wanted)
-    const { organization, member: by } = ctx.caller
-    if (!isParty(record, organization))
-      return ctx.refuse('pki/not-operator', `${record.operator} operates ${instrument}`)
-    const standing = standingOf(record, number)
-    if (isOver(standing))
-      return ctx.refuse('pki/wrong-state', `the status of ${named(instrument, number)} is ${standing}`)
-    const after = store(ctx, record, entryOf(ctx, 'retired', number, { reason }))
-    ctx.emit('pki/retired', { instrument, number, organization, reason, by })
-    return { instrument, key: number, status: standingOf(after, number) }
-  },
-})
+export const retire = (rules: Rules) =>
+  defineMethod({
+    summary:
+      'Retires a key, whose earlier signatures stay valid. An instrument without keys is removed, by its registrar or an NMI.',
+    args: object({ ...SCOPE, reason: Type.Optional(Reason) }),
+    roles: 'any',
+    signed: true,
+    events: ['pki/retired', ...when(rules.keepsRegister, 'pki/removed', 'pki/serial-listed'), ...changeEvents(rules)],
+    refusals: [
+      'pki/unknown-instrument',
+      'pki/unknown-key',
+      'pki/not-operator',
+      ...when(rules.keepsRegister, 'pki/not-registrar'),
+      'pki/wrong-state',
+      'pki/history-full',
+    ],
+    handler(ctx, { instrument, key: wanted, reason = '' }) {
+      const record = loadInstrument(ctx, instrument)
+      if (rules.keepsRegister && record.registration !== undefined && wanted === undefined) {
+        demandRegistrar(ctx, instrument, record.registration.registrar)
+        if (isRemoved(record)) return ctx.refuse('pki/wrong-state', `${instrument} is removed`)
+        announceChange(ctx, rules, remove(ctx, record, reason))
+        return { instrument, key: 0, status: 'retired' }
+      }
+      const { number } = loadKey(ctx, record, wanted)
+      if (!isParty(record, ctx.caller.organization))
+        return ctx.refuse('pki/not-operator', `${record.operator} operates ${instrument}`)
+      const standing = standingOf(record, number)
+      if (isOver(standing))
+        return ctx.refuse('pki/wrong-state', `the status of ${named(instrument, number)} is ${standing}`)
+      const after = store(ctx, record, entryOf(ctx, 'retired', number, { reason }))
+      ctx.emit('pki/retired', { ...causeOf(ctx, instrument, reason), number })
+      announceChange(ctx, rules, after)
+      return { instrument, key: number, status: standingOf(after, number) }
+    },
+  })

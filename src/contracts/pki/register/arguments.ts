@@ -1,7 +1,7 @@
 import { Type } from '../../engine/type.ts'
 import { PLAIN } from '../arguments.ts'
 
-/** The argument schemas that pki 2.4.0 adds. */
+/** The argument schemas of the register and of cases. */
 
 /** An opaque reference. It has no spaces, which keeps names and addresses out. */
 const reference = (maxLength: number) =>

@@ -1,23 +1,23 @@
 import { defined } from '../../../base/defined.ts'
 import { conditionsOf, factsOf, isSameEvent } from '../../../metrology/rules/pki/condition.ts'
 import type { HistoryEntry, InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
-import { operatesSince } from '../../../metrology/rules/pki/legal-life.ts'
 import { legalStatusAt } from '../../../metrology/rules/pki/legal-status.ts'
 import { type LicenceTerm, termAt } from '../../../metrology/rules/pki/licences.ts'
-import type { Role, TimeMs } from '../../../protocol/types/index.ts'
+import type { TimeMs } from '../../../protocol/types/index.ts'
 import { Time } from '../../engine/argument-types.ts'
 import { defineMethod, type MethodContext } from '../../engine/contract.ts'
 import { type ObjectOf, object, Type } from '../../engine/type.ts'
 import { Instrument, Reason, Seals } from '../arguments.ts'
-import { APPEND_EVENTS, appendCondition, type Room } from '../instruments/history.ts'
-import { entryOf, loadInstrument, pastTime } from '../keys/new-key.ts'
-import { causeOf } from '../v2-2/life-events.ts'
+import { AUTHORITIES, demandIndependent } from '../instruments/callers.ts'
+import { causeOf, entryOf, pastTime } from '../instruments/history.ts'
+import { loadInstrument } from '../instruments/instrument.ts'
+import type { Room } from '../instruments/room.ts'
+import type { Rules } from '../versions.ts'
 import { ErrorPpm, Order, Position, RegisterText, Repairer } from './arguments.ts'
-import { licences } from './licences.ts'
+import { appendCondition, type ConditionEvent, conditionEvents, withSeals } from './condition.ts'
+import { licences } from './records.ts'
 
 /** Inspections and repairs, and withdrawing a mistaken one. They serve instruments with and without keys. */
-
-export const AUTHORITIES: readonly Role[] = ['nmi', 'notified-body', 'surveillance']
 
 /** The longest day, which has a change of the clocks. */
 const DAY_MS_MAX = 26 * 3_600_000
@@ -42,14 +42,7 @@ const VISIT_REFUSALS = [
   'pki/history-full',
 ] as const
 
-type Visiting = MethodContext<(typeof VISIT_REFUSALS)[number], (typeof APPEND_EVENTS)[number]>
-
-/** Refuses the call if the caller's organization made the instrument, or has ever operated it. */
-export function demandIndependent(ctx: MethodContext<'pki/own-instrument', never>, record: InstrumentRecord): void {
-  const { organization } = ctx.caller
-  if (record.organization === organization || operatesSince(record, organization, 0))
-    ctx.refuse('pki/own-instrument', `${organization} made, operates or has operated ${record.instrument}`)
-}
+type Visiting = MethodContext<(typeof VISIT_REFUSALS)[number], ConditionEvent>
 
 /** Returns the history entry for an inspection or a repair. */
 function visitOf(ctx: Visiting, event: HistoryEntry['event'], args: ObjectOf<typeof VISIT>): HistoryEntry {
@@ -67,26 +60,13 @@ function visitOf(ctx: Visiting, event: HistoryEntry['event'], args: ObjectOf<typ
   }
 }
 
-/** Gives the instrument an entry's seals, unless an entry with a later date has applied others. */
-export function withSeals(record: InstrumentRecord, entry: HistoryEntry): readonly [InstrumentRecord, HistoryEntry] {
-  const { seals, sinceMs } = entry
-  const reseals = (it: HistoryEntry): boolean =>
-    it.event === 'seal-renewed' || (it.event !== 'seal-broken' && 'seals' in it)
-  if (seals === undefined || factsOf(record.history).some((it) => reseals(it) && it.sinceMs > sinceMs))
-    return [record, entry]
-  return [
-    { ...record, seals },
-    { ...entry, previousSeals: record.seals },
-  ]
-}
-
-function recordVisit(ctx: Visiting, record: InstrumentRecord, entry: HistoryEntry, room: Room) {
+function recordVisit(ctx: Visiting, rules: Rules, record: InstrumentRecord, entry: HistoryEntry, room: Room) {
   const { instrument } = record
   if ([entry.sinceMs, ctx.timeMs].every((it) => legalStatusAt(record, it).status === 'removed'))
     ctx.refuse('pki/wrong-state', `${instrument} was no longer in use at ${entry.sinceMs}`)
   const same = factsOf(record.history).find((it) => isSameEvent(it, entry))
   if (same !== undefined) ctx.refuse('pki/already-recorded', `this is entry ${same.position} of ${instrument}`)
-  return outcomeOf(ctx, appendCondition(ctx, ...withSeals(record, entry), room), record.history.length)
+  return outcomeOf(ctx, appendCondition(ctx, rules, ...withSeals(record, entry), room), record.history.length)
 }
 
 /** Returns a call's result: the new entry's position, and the instrument's legal status as of the block. */
@@ -101,38 +81,39 @@ function eventOf(ctx: Visiting, { instrument, history }: InstrumentRecord, entry
   return { ...details, ...causeOf(ctx, instrument, entry.reason), entry: history.length }
 }
 
-export const inspect = defineMethod({
-  summary:
-    "Records a verification until `untilMs`, or a rejection with the deadline `dueMs`. If only the day is known, `sinceMs` and `latestMs` are its first and last moment. A day's rejection outranks its pass, unless that has a higher `order`.",
-  args: object({
-    ...VISIT,
-    passed: Type.Boolean(),
-    untilMs: Type.Optional(Time),
-    errorPpm: Type.Optional(ErrorPpm),
-    certificate: Type.Optional(RegisterText),
-  }),
-  roles: AUTHORITIES,
-  signed: true,
-  events: ['pki/inspected', ...APPEND_EVENTS],
-  refusals: VISIT_REFUSALS,
-  handler(ctx, { passed, untilMs, errorPpm, certificate, ...args }) {
-    const record = loadInstrument(ctx, args.instrument)
-    demandIndependent(ctx, record)
-    const entry = {
-      ...visitOf(ctx, passed ? 'passed' : 'rejected', args),
-      ...defined({ untilMs, errorPpm, certificate }),
-    }
-    if (passed ? args.dueMs !== undefined : untilMs !== undefined)
-      return ctx.refuse('pki/bad-period', passed ? 'a pass has no deadline' : 'a rejection has no period')
-    if (untilMs !== undefined && untilMs <= entry.sinceMs)
-      return ctx.refuse('pki/bad-period', `the period begins at ${entry.sinceMs}`)
-    ctx.emit('pki/inspected', { ...eventOf(ctx, record, entry), passed })
-    const isRejected = (history: readonly HistoryEntry[]): boolean =>
-      conditionsOf(history)(ctx.timeMs).condition === 'rejected'
-    const bans = !passed && !isRejected(record.history) && isRejected([...record.history, entry])
-    return recordVisit(ctx, record, entry, bans ? 'ban' : 'authority')
-  },
-})
+export const inspect = (rules: Rules) =>
+  defineMethod({
+    summary:
+      "Records a verification until `untilMs`, or a rejection with the deadline `dueMs`. If only the day is known, `sinceMs` and `latestMs` are its first and last moment. A day's rejection outranks its pass, unless that has a higher `order`.",
+    args: object({
+      ...VISIT,
+      passed: Type.Boolean(),
+      untilMs: Type.Optional(Time),
+      errorPpm: Type.Optional(ErrorPpm),
+      certificate: Type.Optional(RegisterText),
+    }),
+    roles: AUTHORITIES,
+    signed: true,
+    events: ['pki/inspected', ...conditionEvents(rules)],
+    refusals: VISIT_REFUSALS,
+    handler(ctx, { passed, untilMs, errorPpm, certificate, ...args }) {
+      const record = loadInstrument(ctx, args.instrument)
+      demandIndependent(ctx, record)
+      const entry = {
+        ...visitOf(ctx, passed ? 'passed' : 'rejected', args),
+        ...defined({ untilMs, errorPpm, certificate }),
+      }
+      if (passed ? args.dueMs !== undefined : untilMs !== undefined)
+        return ctx.refuse('pki/bad-period', passed ? 'a pass has no deadline' : 'a rejection has no period')
+      if (untilMs !== undefined && untilMs <= entry.sinceMs)
+        return ctx.refuse('pki/bad-period', `the period begins at ${entry.sinceMs}`)
+      ctx.emit('pki/inspected', { ...eventOf(ctx, record, entry), passed })
+      const isRejected = (history: readonly HistoryEntry[]): boolean =>
+        conditionsOf(history)(ctx.timeMs).condition === 'rejected'
+      const bans = !passed && !isRejected(record.history) && isRejected([...record.history, entry])
+      return recordVisit(ctx, rules, record, entry, bans ? 'ban' : 'authority')
+    },
+  })
 
 type Repairing = MethodContext<
   'pki/unknown-licence' | 'pki/not-licensed' | 'pki/not-repairer' | 'pki/own-instrument',
@@ -154,62 +135,64 @@ function demandLicensed(ctx: Repairing, record: InstrumentRecord, repairer: stri
   return term
 }
 
-export const repair = defineMethod({
-  summary:
-    "Records a repair under a licence that was valid on its date. The instrument may be used until the licence's deadline for its verification, or until `dueMs` if an authority gives one. It lifts no suspension.",
-  args: object({ ...VISIT, repairer: Repairer }),
-  roles: 'any',
-  signed: true,
-  events: ['pki/repaired', ...APPEND_EVENTS],
-  refusals: [...VISIT_REFUSALS, 'pki/unknown-licence', 'pki/not-licensed', 'pki/not-repairer'],
-  handler(ctx, { repairer, ...args }) {
-    const record = loadInstrument(ctx, args.instrument)
-    const visit = visitOf(ctx, 'repaired', args)
-    const { organization, verifyWithinMs } = demandLicensed(ctx, record, repairer, visit.sinceMs)
-    const isOwnReport = organization === ctx.caller.organization
-    if (isOwnReport && args.dueMs !== undefined)
-      return ctx.refuse('pki/bad-period', 'a repairer cannot set its own deadline')
-    // A deadline runs from the end of the repair's day.
-    const endMs = args.latestMs === undefined ? visit.sinceMs : args.latestMs + 1
-    const licensedMs = verifyWithinMs === null ? undefined : Math.min(endMs + verifyWithinMs, Number.MAX_SAFE_INTEGER)
-    const entry = { ...visit, repairer, ...defined({ dueMs: args.dueMs ?? licensedMs }) }
-    ctx.emit('pki/repaired', eventOf(ctx, record, entry))
-    return recordVisit(ctx, record, entry, isOwnReport ? 'repairer' : 'authority')
-  },
-})
+export const repair = (rules: Rules) =>
+  defineMethod({
+    summary:
+      "Records a repair under a licence that was valid on its date. The instrument may be used until the licence's deadline for its verification, or until `dueMs` if an authority gives one. It lifts no suspension.",
+    args: object({ ...VISIT, repairer: Repairer }),
+    roles: 'any',
+    signed: true,
+    events: ['pki/repaired', ...conditionEvents(rules)],
+    refusals: [...VISIT_REFUSALS, 'pki/unknown-licence', 'pki/not-licensed', 'pki/not-repairer'],
+    handler(ctx, { repairer, ...args }) {
+      const record = loadInstrument(ctx, args.instrument)
+      const visit = visitOf(ctx, 'repaired', args)
+      const { organization, verifyWithinMs } = demandLicensed(ctx, record, repairer, visit.sinceMs)
+      const isOwnReport = organization === ctx.caller.organization
+      if (isOwnReport && args.dueMs !== undefined)
+        return ctx.refuse('pki/bad-period', 'a repairer cannot set its own deadline')
+      // A deadline runs from the end of the repair's day.
+      const endMs = args.latestMs === undefined ? visit.sinceMs : args.latestMs + 1
+      const licensedMs = verifyWithinMs === null ? undefined : Math.min(endMs + verifyWithinMs, Number.MAX_SAFE_INTEGER)
+      const entry = { ...visit, repairer, ...defined({ dueMs: args.dueMs ?? licensedMs }) }
+      ctx.emit('pki/repaired', eventOf(ctx, record, entry))
+      return recordVisit(ctx, rules, record, entry, isOwnReport ? 'repairer' : 'authority')
+    },
+  })
 
-export const withdrawEntry = defineMethod({
-  summary:
-    "Withdraws an inspection, repair, period or seal entry of the caller's organization, by its position in the history. It stays visible, but no longer counts at any time.",
-  args: object({ instrument: Instrument, entry: Position, reason: Reason }),
-  roles: AUTHORITIES,
-  signed: true,
-  events: ['pki/entry-withdrawn', ...APPEND_EVENTS],
-  refusals: [
-    'pki/unknown-instrument',
-    'pki/own-instrument',
-    'pki/already-recorded',
-    'pki/not-own-entry',
-    'pki/history-full',
-  ],
-  handler(ctx, { instrument, entry, reason }) {
-    const { organization } = ctx.caller
-    const record = loadInstrument(ctx, instrument)
-    demandIndependent(ctx, record)
-    if (record.history.some(({ withdraws }) => withdraws === entry))
-      return ctx.refuse('pki/already-recorded', `entry ${entry} of ${instrument} is withdrawn`)
-    const fact = factsOf(record.history).find(({ position, by }) => position === entry && by === organization)
-    if (fact === undefined)
-      return ctx.refuse('pki/not-own-entry', `${organization} cannot withdraw entry ${entry} of ${instrument}`)
-    const seals =
-      fact.seals?.join('\n') === record.seals.join('\n') ? (fact.previousSeals ?? record.seals) : record.seals
-    ctx.emit('pki/entry-withdrawn', {
-      ...causeOf(ctx, instrument, reason),
-      entry,
-      event: fact.event,
-      sinceMs: fact.sinceMs,
-    })
-    const withdrawal = { ...entryOf(ctx, 'withdrawn', null, { reason }), withdraws: entry }
-    return outcomeOf(ctx, appendCondition(ctx, { ...record, seals }, withdrawal, 'authority'), entry)
-  },
-})
+export const withdrawEntry = (rules: Rules) =>
+  defineMethod({
+    summary:
+      "Withdraws an inspection, repair, period or seal entry of the caller's organization, by its position in the history. It stays visible, but no longer counts at any time.",
+    args: object({ instrument: Instrument, entry: Position, reason: Reason }),
+    roles: AUTHORITIES,
+    signed: true,
+    events: ['pki/entry-withdrawn', ...conditionEvents(rules)],
+    refusals: [
+      'pki/unknown-instrument',
+      'pki/own-instrument',
+      'pki/already-recorded',
+      'pki/not-own-entry',
+      'pki/history-full',
+    ],
+    handler(ctx, { instrument, entry, reason }) {
+      const { organization } = ctx.caller
+      const record = loadInstrument(ctx, instrument)
+      demandIndependent(ctx, record)
+      if (record.history.some(({ withdraws }) => withdraws === entry))
+        return ctx.refuse('pki/already-recorded', `entry ${entry} of ${instrument} is withdrawn`)
+      const fact = factsOf(record.history).find(({ position, by }) => position === entry && by === organization)
+      if (fact === undefined)
+        return ctx.refuse('pki/not-own-entry', `${organization} cannot withdraw entry ${entry} of ${instrument}`)
+      const seals =
+        fact.seals?.join('\n') === record.seals.join('\n') ? (fact.previousSeals ?? record.seals) : record.seals
+      ctx.emit('pki/entry-withdrawn', {
+        ...causeOf(ctx, instrument, reason),
+        entry,
+        event: fact.event,
+        sinceMs: fact.sinceMs,
+      })
+      const withdrawal = { ...entryOf(ctx, 'withdrawn', null, { reason }), withdraws: entry }
+      return outcomeOf(ctx, appendCondition(ctx, rules, { ...record, seals }, withdrawal, 'authority'), entry)
+    },
+  })

@@ -8,11 +8,11 @@ import {
 import { authorityOf, registerId } from '../../../metrology/rules/pki/register.ts'
 import { Count, Limit, Name, Time } from '../../engine/argument-types.ts'
 import { defineMethod, defineQuery, type MethodContext } from '../../engine/contract.ts'
-import { table } from '../../engine/table.ts'
 import { object, Type } from '../../engine/type.ts'
 import { organizations } from '../../identity/model.ts'
 import { InstrumentType, Reason } from '../arguments.ts'
 import { Repairer } from './arguments.ts'
+import { licences } from './records.ts'
 
 /** Repairers' licences. A repairer is known by its issuer's prefix and its mark, and need not be a member. */
 
@@ -26,8 +26,6 @@ export const LICENCE_TERMS_MAX = 32
  * @limit types. Beyond the limit: `runtime/invalid-arguments`
  */
 export const LICENCE_KINDS_MAX = 16
-
-export const licences = table<LicenceRecord>('licences')
 
 const OF_ISSUER = { roles: ['surveillance', 'nmi'], signed: true } as const
 const REFUSALS = ['pki/not-issuer', 'pki/own-licence', 'pki/already-recorded'] as const
@@ -113,24 +111,23 @@ export const revokeLicence = defineMethod({
   },
 })
 
-export const licenceQueries = {
-  licence: defineQuery({
-    summary: "A repairer's licence with all its terms.",
-    args: object({ repairer: Repairer }),
-    refusals: ['pki/unknown-licence'],
-    handler: (ctx, { repairer }) => licences.need(ctx, repairer, 'pki/unknown-licence'),
-  }),
-  licences: defineQuery({
-    summary: 'Repairers sorted by id, with the instrument types that they may repair at `timeMs`.',
-    args: object({ timeMs: Time, limit: Type.Optional(Limit), after: Type.Optional(Repairer) }),
-    refusals: [],
-    hasLongAnswers: true,
-    async handler(ctx, { timeMs, ...page }) {
-      return (await licences.list(ctx, page)).map((it) => ({
-        repairer: it.repairer,
-        issuer: it.issuer,
-        kinds: kindsAt(it, timeMs),
-      }))
-    },
-  }),
-}
+export const licenceQuery = defineQuery({
+  summary: "A repairer's licence with all its terms.",
+  args: object({ repairer: Repairer }),
+  refusals: ['pki/unknown-licence'],
+  handler: (ctx, { repairer }) => licences.need(ctx, repairer, 'pki/unknown-licence'),
+})
+
+export const licenceList = defineQuery({
+  summary: 'Repairers sorted by id, with the instrument types that they may repair at `timeMs`.',
+  args: object({ timeMs: Time, limit: Type.Optional(Limit), after: Type.Optional(Repairer) }),
+  refusals: [],
+  hasLongAnswers: true,
+  async handler(ctx, { timeMs, ...page }) {
+    return (await licences.list(ctx, page)).map((it) => ({
+      repairer: it.repairer,
+      issuer: it.issuer,
+      kinds: kindsAt(it, timeMs),
+    }))
+  },
+})

@@ -7,8 +7,8 @@ import { encodeCanonical } from '../../engine/canonical.ts'
 import { defineQuery } from '../../engine/contract.ts'
 import { ANSWER_LENGTH_MAX } from '../../engine/run-query.ts'
 import { type ObjectOf, object, Type } from '../../engine/type.ts'
-import { type ApprovalRow, BY_APPROVAL, pageOfApproval } from '../approvals/by-approval.ts'
-import { Approval, Instrument, InstrumentType } from '../arguments.ts'
+import { Instrument, InstrumentType } from '../arguments.ts'
+import { loadInstrument } from '../instruments/instrument.ts'
 import { instruments } from '../records.ts'
 import { Place, Pump, RegisterText } from './arguments.ts'
 
@@ -27,33 +27,15 @@ export const REGISTER_SCAN_ENTRIES_MAX = 200_000
 /** Number of instruments per read. The replica does its other work between two reads. */
 const READ_RECORDS = 100
 /** The length of the rows that ends an answer. The rest is room for one more row, and for the counts. */
-const ROWS_LENGTH_MAX = ANSWER_LENGTH_MAX - 4_096
+export const ROWS_LENGTH_MAX = ANSWER_LENGTH_MAX - 4_096
 
 export const legalStatus = defineQuery({
   summary: "An instrument's legal status at a given time, as known now or at a given height.",
   args: object({ instrument: Instrument, timeMs: Time, knownAtHeight: Type.Optional(HeightArgument) }),
   refusals: ['pki/unknown-instrument'],
   handler(ctx, { instrument, timeMs, knownAtHeight }) {
-    const record = instruments.need(ctx, instrument, 'pki/unknown-instrument')
+    const record = loadInstrument(ctx, instrument)
     return { instrument, timeMs, ...legalStatusAt(record, timeMs, knownAtHeight) }
-  },
-})
-
-export const byApproval = defineQuery({
-  ...BY_APPROVAL,
-  args: object({
-    approval: Approval,
-    limit: Type.Optional(Type.Integer({ minimum: 1, maximum: REGISTER_SCAN_MAX })),
-    after: Type.Optional(Instrument),
-  }),
-  hasLongAnswers: true,
-  handler(ctx, { approval, limit = REGISTER_SCAN_MAX, after }) {
-    let length = 0
-    const isFull = (row: ApprovalRow, count: number): boolean => {
-      length += encodeCanonical(row).length + 1
-      return count === limit || length > ROWS_LENGTH_MAX
-    }
-    return pageOfApproval(ctx, approval, after, { scannedMax: REGISTER_SCAN_MAX, isFull })
   },
 })
 

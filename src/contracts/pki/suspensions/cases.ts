@@ -7,25 +7,19 @@ import {
   openCases,
   type SuspensionCase,
 } from '../../../metrology/rules/pki/cases.ts'
-import {
-  type HistoryEntry,
-  type InstrumentRecord,
-  isOver,
-  type PkiEvent,
-  statusAt,
-} from '../../../metrology/rules/pki/key-status.ts'
-import { legalStatusAt } from '../../../metrology/rules/pki/legal-status.ts'
+import type { HistoryEntry, InstrumentRecord, PkiEvent } from '../../../metrology/rules/pki/key-status.ts'
 import { liftedBy, openSuspensions } from '../../../metrology/rules/pki/suspensions.ts'
 import { Name, Time } from '../../engine/argument-types.ts'
 import { defineMethod, type MethodContext } from '../../engine/contract.ts'
 import { object, Type } from '../../engine/type.ts'
-import { Reason } from '../arguments.ts'
-import { allOpenEntries, append } from '../instruments/history.ts'
-import { entryOf, loadInstrument, loadKey, pastTime } from '../keys/new-key.ts'
-import * as before from '../keys/revocation.ts'
+import { Reason, SCOPE } from '../arguments.ts'
+import { announceChange, changeEvents } from '../instruments/announcements.ts'
+import { AUTHORITIES, restrictSurveillance } from '../instruments/callers.ts'
+import { causeOf, entryOf, pastTime } from '../instruments/history.ts'
+import { isGoneSince, loadInstrument, loadKey, named } from '../instruments/instrument.ts'
+import { allOpenEntries, append } from '../instruments/room.ts'
 import { CaseName } from '../register/arguments.ts'
-import { SCOPE } from '../retired/suspensions.ts'
-import { causeOf } from '../v2-2/life-events.ts'
+import type { Rules } from '../versions.ts'
 
 /** Opening and closing the cases for which an instrument is suspended. */
 
@@ -42,52 +36,46 @@ const REFUSALS = [
   'pki/history-full',
 ] as const
 
-/** Returns whether a key, or the whole instrument, was out of use at a time and has been ever since. */
-export function isGoneSince(record: InstrumentRecord, key: number | null, sinceMs: number, nowMs: number): boolean {
-  if (record.keys.length === 0) return [sinceMs, nowMs].every((it) => legalStatusAt(record, it).status === 'removed')
-  const keys = record.keys.filter(({ number }) => number === (key ?? number))
-  return keys.every(({ number }) => isOver(statusAt(record, number, sinceMs)))
-}
-
-export const suspend = defineMethod({
-  summary:
-    "Suspends a key or an instrument for a case, as of the block or an earlier time. The case's name defaults to the reason. Only the caller's organization or an NMI can lift a `reserved` suspension.",
-  args: object({
-    ...SCOPE,
-    reason: Reason,
-    case: Type.Optional(CaseName),
-    sinceMs: Type.Optional(Time),
-    reserved: Type.Optional(Type.Boolean()),
-  }),
-  roles: before.suspend.roles,
-  signed: true,
-  events: ['pki/suspended', 'pki/serial-listed'],
-  refusals: [...REFUSALS, 'pki/wrong-state', 'pki/already-suspended', 'pki/too-many-suspensions'],
-  handler(ctx, { instrument, key = null, reason, case: name = reason, reserved = false, ...given }) {
-    const { organization } = ctx.caller
-    const record = loadInstrument(ctx, instrument)
-    if (key !== null) loadKey(ctx, record, key)
-    const what = before.named(instrument, key)
-    const sinceMs = pastTime(ctx, given.sinceMs)
-    if (isGoneSince(record, key, sinceMs, ctx.timeMs))
-      return ctx.refuse('pki/wrong-state', `${what} was no longer in use at ${sinceMs}`)
-    const same = openCases(record.history, key).find((it) => it.by === organization && it.name === name)
-    if (same !== undefined && same.sinceMs <= sinceMs && (same.reserved || !reserved))
-      return ctx.refuse('pki/already-suspended', `${what} is already suspended for this case`)
-    const open = allOpenEntries(record)
-    const own = open.filter(({ by }) => by === organization)
-    if (open.length >= OPEN_SUSPENSIONS_MAX || own.length >= OPEN_SUSPENSIONS_MAX / 2)
-      return ctx.refuse(
-        'pki/too-many-suspensions',
-        `${instrument} has ${open.length}, ${own.length} by ${organization}`,
-      )
-    const marks = defined({ reserved: reserved || undefined })
-    ctx.emit('pki/suspended', { ...causeOf(ctx, instrument, reason), number: key, sinceMs, case: name, ...marks })
-    const entry = { ...entryOf(ctx, 'suspended', key, { sinceMs, reason }), ...marks }
-    append(ctx, record, 'suspension', name === reason ? entry : { ...entry, case: name })
-    return { instrument, key, sinceMs, case: name }
-  },
-})
+export const suspend = (rules: Rules) =>
+  defineMethod({
+    summary:
+      "Suspends a key or an instrument for a case, as of the block or an earlier time. The case's name defaults to the reason. Only the caller's organization or an NMI can lift a `reserved` suspension.",
+    args: object({
+      ...SCOPE,
+      reason: Reason,
+      case: Type.Optional(CaseName),
+      sinceMs: Type.Optional(Time),
+      reserved: Type.Optional(Type.Boolean()),
+    }),
+    roles: AUTHORITIES,
+    signed: true,
+    events: ['pki/suspended', 'pki/serial-listed', ...changeEvents(rules)],
+    refusals: [...REFUSALS, 'pki/wrong-state', 'pki/already-suspended', 'pki/too-many-suspensions'],
+    handler(ctx, { instrument, key = null, reason, case: name = reason, reserved = false, ...given }) {
+      const { organization } = ctx.caller
+      const record = loadInstrument(ctx, instrument)
+      if (key !== null) loadKey(ctx, record, key)
+      const what = named(instrument, key)
+      const sinceMs = pastTime(ctx, given.sinceMs)
+      if (isGoneSince(record, key, sinceMs, ctx.timeMs))
+        return ctx.refuse('pki/wrong-state', `${what} was no longer in use at ${sinceMs}`)
+      const same = openCases(record.history, key).find((it) => it.by === organization && it.name === name)
+      if (same !== undefined && same.sinceMs <= sinceMs && (same.reserved || !reserved))
+        return ctx.refuse('pki/already-suspended', `${what} is already suspended for this case`)
+      const open = allOpenEntries(record)
+      const own = open.filter(({ by }) => by === organization)
+      if (open.length >= OPEN_SUSPENSIONS_MAX || own.length >= OPEN_SUSPENSIONS_MAX / 2)
+        return ctx.refuse(
+          'pki/too-many-suspensions',
+          `${instrument} has ${open.length}, ${own.length} by ${organization}`,
+        )
+      const marks = defined({ reserved: reserved || undefined })
+      ctx.emit('pki/suspended', { ...causeOf(ctx, instrument, reason), number: key, sinceMs, case: name, ...marks })
+      const entry = { ...entryOf(ctx, 'suspended', key, { sinceMs, reason }), ...marks }
+      announceChange(ctx, rules, append(ctx, record, 'suspension', name === reason ? entry : { ...entry, case: name }))
+      return { instrument, key, sinceMs, case: name }
+    },
+  })
 
 const listed = (cases: readonly SuspensionCase[]): string =>
   cases.map(({ name, by }) => `"${name}" by ${by}`).join(', ')
@@ -104,7 +92,7 @@ function chooseCase(
 ): SuspensionCase {
   const { organization, roles } = ctx.caller
   const isNmi = roles.includes('nmi')
-  const what = before.named(record.instrument, key)
+  const what = named(record.instrument, key)
   const open = openCases(record.history, key)
   const meant = casesMeant(open, { name, by }, organization, isNmi)
   const [chosen] = meant
@@ -139,40 +127,50 @@ function closingEvent(history: readonly HistoryEntry[], closed: SuspensionCase, 
 
 const CLOSING: readonly PkiEvent[] = ['resumed', 'lifted', 'case-closed']
 
-export const resume = defineMethod({
-  summary:
-    "Closes one case of a key or an instrument, as of the block or an earlier time. Without `case`, that is the caller's only case, or else the only one that it may close. `remaining` lists those that are still open.",
-  args: object({
-    ...SCOPE,
-    reason: Type.Optional(Reason),
-    case: Type.Optional(Reason),
-    imposedBy: Type.Optional(Name),
-    sinceMs: Type.Optional(Time),
-  }),
-  roles: before.resume.roles,
-  signed: true,
-  events: ['pki/case-closed', 'pki/resumed', 'pki/suspension-lifted', 'pki/serial-listed'],
-  refusals: [...REFUSALS, 'pki/not-suspended', 'pki/ambiguous-case', 'pki/suspension-reserved', 'pki/later-event'],
-  handler(ctx, { instrument, key = null, reason = '', ...given }) {
-    const record = loadInstrument(ctx, instrument)
-    if (key !== null) loadKey(ctx, record, key)
-    const closed = chooseCase(ctx, record, key, given.case, given.imposedBy)
-    const sinceMs = pastTime(ctx, given.sinceMs)
-    const later = record.history.filter((it) => it.key === key && it.sinceMs > sinceMs)
-    const suspension = later.findLast(({ event }) => event === 'suspended')
-    if (suspension !== undefined)
-      return ctx.refuse('pki/later-event', `${before.named(instrument, key)} was suspended at ${suspension.sinceMs}`)
-    const event = closingEvent(record.history, closed, ctx.caller.organization)
-    // The instrument is free only once the last of its cases has ended, which need not be the last one recorded.
-    const ends = event === 'resumed' ? later.filter((it) => CLOSING.includes(it.event)).map((it) => it.sinceMs) : []
-    const entry = entryOf(ctx, event, key, { sinceMs: Math.max(sinceMs, ...ends), reason })
-    const cause = { ...causeOf(ctx, instrument, reason), number: key }
-    if (event === 'resumed') ctx.emit('pki/resumed', { ...cause, sinceMs: entry.sinceMs })
-    if (event === 'lifted') ctx.emit('pki/suspension-lifted', { ...cause, sinceMs, imposedBy: closed.by })
-    ctx.emit('pki/case-closed', { ...cause, sinceMs, case: closed.name, imposedBy: closed.by })
-    const closes = closed.entries.map((it) => record.history.indexOf(it))
-    const after = append(ctx, record, 'authority', { ...entry, closes })
-    const remaining = casesOf(after).map((it) => ({ key: it.key, by: it.by, reserved: it.reserved, case: it.name }))
-    return { instrument, key, sinceMs, case: closed.name, ...(remaining.length > 0 ? { remaining } : {}) }
-  },
-})
+export const resume = (rules: Rules) =>
+  defineMethod({
+    summary:
+      "Closes one case of a key or an instrument, as of the block or an earlier time. Without `case`, that is the caller's only case, or else the only one that it may close. `remaining` lists those that are still open.",
+    args: object({
+      ...SCOPE,
+      reason: Type.Optional(Reason),
+      case: Type.Optional(Reason),
+      imposedBy: Type.Optional(Name),
+      sinceMs: Type.Optional(Time),
+    }),
+    roles: AUTHORITIES,
+    signed: true,
+    events: ['pki/case-closed', 'pki/resumed', 'pki/suspension-lifted', 'pki/serial-listed', ...changeEvents(rules)],
+    refusals: [
+      ...REFUSALS,
+      'pki/not-suspended',
+      'pki/ambiguous-case',
+      'pki/suspension-reserved',
+      'pki/later-event',
+      'pki/own-instrument',
+    ],
+    handler(ctx, { instrument, key = null, reason = '', ...given }) {
+      const record = loadInstrument(ctx, instrument)
+      restrictSurveillance(ctx, record)
+      if (key !== null) loadKey(ctx, record, key)
+      const closed = chooseCase(ctx, record, key, given.case, given.imposedBy)
+      const sinceMs = pastTime(ctx, given.sinceMs)
+      const later = record.history.filter((it) => it.key === key && it.sinceMs > sinceMs)
+      const suspension = later.findLast(({ event }) => event === 'suspended')
+      if (suspension !== undefined)
+        return ctx.refuse('pki/later-event', `${named(instrument, key)} was suspended at ${suspension.sinceMs}`)
+      const event = closingEvent(record.history, closed, ctx.caller.organization)
+      // The instrument is free only once the last of its cases has ended, which need not be the last one recorded.
+      const ends = event === 'resumed' ? later.filter((it) => CLOSING.includes(it.event)).map((it) => it.sinceMs) : []
+      const entry = entryOf(ctx, event, key, { sinceMs: Math.max(sinceMs, ...ends), reason })
+      const cause = { ...causeOf(ctx, instrument, reason), number: key }
+      if (event === 'resumed') ctx.emit('pki/resumed', { ...cause, sinceMs: entry.sinceMs })
+      if (event === 'lifted') ctx.emit('pki/suspension-lifted', { ...cause, sinceMs, imposedBy: closed.by })
+      ctx.emit('pki/case-closed', { ...cause, sinceMs, case: closed.name, imposedBy: closed.by })
+      const closes = closed.entries.map((it) => record.history.indexOf(it))
+      const after = append(ctx, record, 'authority', { ...entry, closes })
+      announceChange(ctx, rules, after)
+      const remaining = casesOf(after).map((it) => ({ key: it.key, by: it.by, reserved: it.reserved, case: it.name }))
+      return { instrument, key, sinceMs, case: closed.name, ...(remaining.length > 0 ? { remaining } : {}) }
+    },
+  })
