@@ -6,16 +6,10 @@ import { Driver } from './driver.ts'
 import { runAlgorithms } from './generate/algorithms.ts'
 import { runCalibrations } from './generate/calibrations.ts'
 import { runCity } from './generate/city.ts'
+import { runDevices } from './generate/devices.ts'
+import { runToLimits } from './generate/limits.ts'
 import { runDeployments } from './generate/deployments.ts'
-import {
-  ALL_CONTRACTS,
-  contractOf,
-  generate,
-  hasPrograms,
-  hasRegister,
-  hasSurveys,
-  storesCode,
-} from './generate/generate.ts'
+import { ALL_CONTRACTS, contractOf, generate } from './generate/generate.ts'
 import { enact, genesisWith } from './generate/network.ts'
 import { runPrograms } from './generate/programs.ts'
 import { runRegister } from './generate/register.ts'
@@ -23,12 +17,14 @@ import { runSurveys } from './generate/surveys.ts'
 import { World } from './generate/world.ts'
 import { Machine } from './machine.ts'
 import { reachedBy } from './reach.ts'
+import { enliven } from './scenarios/pki-limits.ts'
 import type { Entry } from './steps.ts'
 
 const CALLS_PER_SEED = 2_400
 /** A round lasts one to four months, so the results of most rounds expire. */
 const SURVEY_ROUNDS = 16
 const CODE_ROUNDS = 12
+const DEVICE_ROUNDS = 100
 const REGISTER_ROUNDS = 100
 
 /** Counts what was compared. */
@@ -60,7 +56,57 @@ export class Tally {
 }
 
 /**
- * Generates the calls of a seed from the state of the released build, and performs each step on both builds.
+ * Starts a network on both builds. The driver reads the state of the released one, and performs each step on both.
+ * @param repeat tells how to repeat the run
+ * @throws Error from any later step whose outcomes differ
+ */
+export function startBoth(
+  released: Build,
+  own: Build,
+  genesis: Genesis,
+  repeat: string,
+  observe: (entry: Entry) => void,
+): Promise<Driver> {
+  const start = { name: repeat, genesis, probe: false }
+  const machine = new Machine(own, start)
+  return Driver.start(released, start, async (entry) => {
+    const [step, outcome] = entry
+    const found = difference(step, outcome, await machine.perform(step))
+    if (found !== undefined) throw new Error(`the builds differ; repeat it with ${repeat}\n${found}`)
+    observe(entry)
+  })
+}
+
+/** Returns the scripts for what single random calls seldom build up, as far as a contract's version has it. */
+export function scriptsOf(world: World, contract: string): (() => Promise<void>)[] {
+  const { driver } = world
+  const { methods, queries } = contractOf(driver, contract)
+  const calls = Object.keys({ ...methods, ...queries }).map((name) => `${contract}.${name}`)
+  return Object.entries(SCRIPTS).flatMap(([needed, run]) => (calls.includes(needed) ? [() => run(world)] : []))
+}
+
+/** Each script, by a method or query that it needs. */
+const SCRIPTS: Readonly<Record<string, (world: World) => Promise<void>>> = {
+  'fuel.analyse'(world) {
+    const size = { dispensers: world.between(3, 9), vehicles: world.between(12, 32), rounds: 6 }
+    return runCity(world, { region: 'city', ...size, noisePpm: world.between(3_000, 50_000) })
+  },
+  'fuel.reportSurvey': (world) => runSurveys(world, 'years', SURVEY_ROUNDS),
+  'governance.upload': (world) => runDeployments(world, CODE_ROUNDS),
+  'governance.observers': ({ driver }) => listObservers(driver),
+  'measuring.upload': (world) => runAlgorithms(world, CODE_ROUNDS),
+  'measuring.measureAttested': (world) => runPrograms(world, CODE_ROUNDS),
+  'measuring.calibrate': (world) => runCalibrations(world, CODE_ROUNDS),
+  async 'privacy.contribute'(world) {
+    for (let i = 0; i < 12; i++) await world.driver.block(enliven(world.name('meter'), world.key('ed25519')))
+  },
+  'measuring.proposeProgram': (world) => runDevices(world, DEVICE_ROUNDS),
+  'pki.rotate': runToLimits,
+  'pki.enter': (world) => runRegister(world, REGISTER_ROUNDS),
+}
+
+/**
+ * Compares the builds on the calls of a seed, to all contracts.
  * @param contracts the versions that the genesis names, by default none
  * @throws Error at the first difference
  */
@@ -72,27 +118,11 @@ export async function compareSeed(
   contracts?: Genesis['contracts'],
 ): Promise<void> {
   const genesis = { ...genesisWith(seed % 3), ...(contracts && { contracts }) }
-  const start = { name: `seed ${seed}`, genesis, probe: false }
-  const machine = new Machine(own, start)
-  const driver = await Driver.start(released, start, async (entry) => {
-    const [step, outcome] = entry
-    const found = difference(step, outcome, await machine.perform(step))
-    if (found !== undefined) {
-      throw new Error(`the builds differ; repeat it with ETALON_FIRST_SEED=${seed} ETALON_SEEDS=1\n${found}`)
-    }
-    tally.add(entry)
-  })
+  const repeat = `ETALON_FIRST_SEED=${seed} ETALON_SEEDS=1`
+  const driver = await startBoth(released, own, genesis, repeat, (entry) => tally.add(entry))
   const world = new World(driver, seed)
-  const size = { dispensers: world.between(3, 9), vehicles: world.between(12, 32), rounds: 6 }
-  await driver.aside(() => runCity(world, { region: 'city', ...size, noisePpm: world.between(3_000, 50_000) }))
-  if (hasSurveys(driver)) await driver.aside(() => runSurveys(world, 'years', SURVEY_ROUNDS))
-  if (storesCode(driver, 'governance')) await driver.aside(() => runDeployments(world, CODE_ROUNDS))
-  if (storesCode(driver, 'measuring')) await driver.aside(() => runAlgorithms(world, CODE_ROUNDS))
-  if (hasPrograms(driver)) await driver.aside(() => runPrograms(world, CODE_ROUNDS))
-  if ('calibrate' in contractOf(driver, 'measuring').methods)
-    await driver.aside(() => runCalibrations(world, CODE_ROUNDS))
-  if (hasRegister(driver)) await driver.aside(() => runRegister(world, REGISTER_ROUNDS))
-  if ('observers' in contractOf(driver, 'governance').queries) await driver.aside(() => listObservers(driver))
+  for (const contract of Object.keys(ALL_CONTRACTS))
+    for (const script of scriptsOf(world, contract)) await driver.aside(script)
   await generate(world, ALL_CONTRACTS, CALLS_PER_SEED)
 }
 

@@ -26,6 +26,10 @@ export class Driver {
   readonly build: Build
   readonly machine: Machine
   readonly genesis: Genesis
+  /** The contract versions that generated calls are meant for. They are those of the genesis until a test changes them. */
+  readonly versions: Record<string, string>
+  /** Lets `must` go on after a refusal, so that a script can run on any state. */
+  isLenient = false
   /** Height of the newest block. */
   height = 0
   /** Time of the next block. */
@@ -37,6 +41,7 @@ export class Driver {
     this.build = build
     this.machine = new Machine(build, start)
     this.genesis = start.genesis
+    this.versions = { ...start.genesis.contracts }
     this.timeMs = start.genesis.createdMs + 1_000
     this.#observe = observe
   }
@@ -62,8 +67,9 @@ export class Driver {
     const { transactions = [], stopped } = await this.block(calls)
     if (stopped !== undefined) throw new Error(stopped)
     return transactions.map((it: Executed) => {
-      if (!('code' in it) || it.code !== '') throw new Error(`a call of a scenario failed: ${JSON.stringify(it)}`)
-      return JSON.parse(it.result)
+      if ('code' in it && it.code === '') return JSON.parse(it.result)
+      if (this.isLenient) return {}
+      throw new Error(`a call of a scenario failed: ${JSON.stringify(it)}`)
     })
   }
 

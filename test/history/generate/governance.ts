@@ -9,7 +9,7 @@ import { mutatedValue } from './mutate.ts'
 import { DAY_MS, hexSignature, memberSignature, ORGANIZATIONS, settingsOf, signerOf } from './network.ts'
 import type { Drafter, Repertoire, World } from './world.ts'
 
-function replicasOf({ driver }: World): readonly records.ReplicaRecord[] {
+export function replicasOf({ driver }: World): readonly records.ReplicaRecord[] {
   const id = `${driver.get<records.RegisterRecord>('governance/register')?.view}`.padStart(8, '0')
   return driver.get<records.ViewRecord>(`governance/views/${id}`)?.replicas ?? []
 }
@@ -30,7 +30,7 @@ function settings(world: World): object {
 }
 
 /** Whether an admission may prove the possession of its key. A genesis that names no version means the first one. */
-export const provesAdmissions = ({ genesis }: Driver): boolean => (genesis.contracts?.governance ?? '2.2.0') !== '2.2.0'
+export const provesAdmissions = ({ versions }: Driver): boolean => (versions.governance ?? '2.2.0') !== '2.2.0'
 
 function admission(world: World): object {
   const [organization, name, granted, key] = [world.name('late'), world.text(), roles(world), memberKey(world)]
@@ -72,8 +72,8 @@ const CHANGES: readonly ((world: World) => object)[] = [
 ]
 
 /** Whether governance has settings and guards takeovers, which it does from version 2.5.0 on. */
-export const guardsTakeovers = ({ genesis }: Driver): boolean =>
-  !['2.2.0', '2.3.0', '2.4.0'].includes(genesis.contracts?.governance ?? '2.2.0')
+export const guardsTakeovers = ({ versions }: Driver): boolean =>
+  !['2.2.0', '2.3.0', '2.4.0'].includes(versions.governance ?? '2.2.0')
 
 /** Returns a switch to an older governance that no history reaches. */
 export function switchBack({ build, height }: Driver, version: string): object {
@@ -98,7 +98,7 @@ const GUARDED_CHANGES: readonly ((world: World) => object)[] = [
 
 function someChange(world: World): object {
   if (guardsTakeovers(world.driver)) return world.pick([...CHANGES, ...LATER_CHANGES, ...GUARDED_CHANGES])(world)
-  const deploys = provesAdmissions(world.driver) && world.driver.genesis.contracts?.governance !== '2.3.0'
+  const deploys = provesAdmissions(world.driver) && world.driver.versions.governance !== '2.3.0'
   return world.pick(deploys ? [...CHANGES, ...LATER_CHANGES] : CHANGES)(world)
 }
 

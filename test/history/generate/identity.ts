@@ -1,4 +1,4 @@
-import type { MemberRecord } from '../../../src/contracts/identity/records.ts'
+import type { MemberRecord, OrganizationRecord } from '../../../src/contracts/identity/records.ts'
 import type { Repertoire, World } from './world.ts'
 
 export function memberKey(world: World): { keyType: string; publicKey: string } {
@@ -20,10 +20,11 @@ export const IDENTITY: Repertoire = {
       2,
       (world) => {
         const member = someMember(world)
-        // Most calls are sent by the member `admin`, so it stays.
-        return member && member.name !== 'admin'
-          ? { from: member.organization, args: { name: member.name } }
-          : undefined
+        if (member === undefined) return undefined
+        const { organization, name } = member
+        const { admins } = world.driver.get(`identity/organizations/${organization}`) as OrganizationRecord
+        // Most calls are sent by the member `admin`, so it is drawn only when it cannot be retired.
+        return name !== 'admin' || admins === 1 ? { from: organization, args: { name } } : undefined
       },
     ],
     rotate: [

@@ -61,14 +61,15 @@ const propose: Drafter = (world) => {
     allowedFrom: world.maybe(0.3, world.driver.height + world.below(30)),
     supersedes: world.maybe(0.3, someVersion(world, (it) => it.software === software)?.version),
   }
-  return { from: 'maker', args }
+  return { from: world.mostly('maker', 'maker', 'rival'), args }
 }
 
 const approve: Drafter = (world) => {
   const record = someVersion(world, ({ approved, withdrawn }) => approved === null && withdrawn === null)
   if (record === undefined) return undefined
   const { software, version, codeHash: code, parametersHash } = record
-  return { args: { software, version, codeHash: code, parametersHash } }
+  const cited = world.mostly({}, {}, { codeHash: world.hash() }, { parametersHash: world.hash() })
+  return { args: { software, version, codeHash: code, parametersHash, ...cited } }
 }
 
 const measure: Drafter = (world) => {
@@ -119,7 +120,7 @@ export const MEASURING: Repertoire = {
     reevaluate(world) {
       const name = versionName(world)
       const inputs = { [name.software]: inputsOf(world, name.software) }
-      const inputHash = sha256(`etalon measuring input 1\n${canonical(inputs)}`)
+      const inputHash = world.mostly(sha256(`etalon measuring input 1\n${canonical(inputs)}`), world.hash())
       return { ...name, inputs, inputHash, findingHash: world.hash() }
     },
   },

@@ -61,14 +61,14 @@ const party = (world: World, { record }: Chosen): string => world.pick([record.o
 const attested = (world: World) => world.maybe(0.6, world.pick(['instrument', 'register']))
 /** Versions before 2.3.0 draw nothing. */
 const reservation = (world: World) =>
-  ['2.0.0', '2.1.0', '2.2.0'].includes(world.driver.genesis.contracts?.pki ?? '2.0.0')
+  ['2.0.0', '2.1.0', '2.2.0'].includes(world.driver.versions.pki ?? '2.0.0')
     ? {}
     : { reserved: world.maybe(0.6, world.mostly(true, false)) }
 const LIVING = ['active', 'suspended', 'seal-broken']
 
 const propose: Drafter = (world) => {
   const approval = world.maybe(0.5, world.some<ApprovalRecord>('pki/approvals'))
-  const [instrument, from] = [world.name('meter'), world.mostly('maker', 'rival')]
+  const [instrument, from] = [world.name(world.chance(0.03) ? 'watch::m' : 'meter'), world.mostly('maker', 'rival')]
   const args = {
     instrument,
     type: world.mostly('energy meter', world.text()),

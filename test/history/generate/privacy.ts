@@ -27,12 +27,14 @@ const secretOf = ({ key }: records.CohortRecord) => SECRETS[key === 'sum-0' ? 0 
 
 const registerKey: Drafter = (world) => {
   const key = paillierKey(world.below(SECRETS.length))
+  if (world.driver.get(`privacy/keys/${key.key}`) !== undefined && world.chance(0.7)) return undefined
   const n = fromDigits(key.n)
   const given = {
     g: world.maybe(0.3, toDigits(n + world.mostly(1n, 2n), 512)),
     nSquared: world.maybe(0.3, toDigits(n * n + world.mostly(0n, 1n), 1_024)),
   }
-  return { args: { ...key, ...given } }
+  const other = world.mostly({}, { key: world.name('sum') }, { key: 'even', n: toDigits(n + 1n, 512) })
+  return { args: { ...key, ...given, ...other } }
 }
 
 const createCohort: Drafter = (world) => {
@@ -49,6 +51,8 @@ const contribute: Drafter = (world) => {
   const cohort = someCohort(world, ({ closed }) => closed === null)
   const meter = someInstrument(world, 'active')
   if (cohort === undefined || meter === undefined) return undefined
+  const hasGiven = world.driver.get(`privacy/contributions/${cohort.cohort}/${meter.scope.instrument}`) !== undefined
+  if (hasGiven && world.chance(0.8)) return undefined
   const { p, q } = secretOf(cohort)
   const n = p * q
   // The randomness is 1 or N - 1, which needs no exponentiation.
@@ -59,10 +63,17 @@ const contribute: Drafter = (world) => {
   return { args: { cohort: cohort.cohort, meter: meter.scope.instrument, ciphertext, signature }, edgeMs: meter.edgeMs }
 }
 
+/** Most products have the randomness 1 or N - 1, and then need no exponentiation. */
+function opened(secret: { p: bigint; q: bigint }, product: bigint): { m: bigint; r: bigint } {
+  const n = secret.p * secret.q
+  if (product % n === 1n) return { m: product / n, r: 1n }
+  return product % n === n - 1n ? { m: (n * n - product) / n, r: n - 1n } : paillierOpen(secret, product)
+}
+
 const openCohort: Drafter = (world) => {
   const cohort = someCohort(world, ({ closed, opened }) => closed !== null && opened === null)
   if (cohort === undefined) return undefined
-  const { m, r } = paillierOpen(secretOf(cohort), fromDigits(cohort.product))
+  const { m, r } = opened(secretOf(cohort), fromDigits(cohort.product))
   const sum = world.mostly(`${m}`, `${m + 1n}`, `${world.near(cohort.contributions * cohort.valueMax)}`)
   return { from: cohort.organization, args: { cohort: cohort.cohort, sum, randomness: toDigits(r, 512) } }
 }

@@ -76,7 +76,7 @@ const withdrawEntry = on(
 const license: Drafter = (world) => {
   const from = registrar(world)
   const args = {
-    repairer: `${from}::R-${world.below(3)}`,
+    repairer: `${world.mostly(from, from, 'ptb')}::R-${world.below(3)}`,
     kinds: world.mostly(KINDS, [world.pick(KINDS)]),
     sinceMs: world.mostly(world.timeMs - 9 * DAY_MS, world.past(), undefined),
     untilMs: end(world),

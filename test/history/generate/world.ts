@@ -36,6 +36,10 @@ export class World extends Random {
   readonly driver: Driver
   /** Arguments of the reveals of refuels, by commitment. */
   readonly reveals = new Map<string, object>()
+  /** The newest calls that were drawn. */
+  readonly recent: Call[] = []
+  /** One in this many drafts is changed before it is sent. */
+  draftsPerSlip = 3
   #serial = 0
 
   constructor(driver: Driver, seed: number) {
