@@ -4,7 +4,12 @@ import { basename, dirname, join, resolve } from 'node:path'
 import { portablePath } from '../../dist/src/platform/files.js'
 
 /** What the bundles load by its path. It may import no package, because npm installs almost none. */
-const LOADED_BY_PATH = ['sealed/', 'contracts/sandbox/guest/', 'apps/benchmark/ordering-contract.js']
+const LOADED_BY_PATH = [
+  'sealed/',
+  'contracts/sandbox/guest/',
+  'entries/sandbox/',
+  'apps/benchmark/ordering-contract.js',
+]
 /** A relative path in an import, an export or the URL of a worker. Declarations keep the source's suffix. */
 const RELATIVE_PATH = /(?:from |import |import\(|new URL\()['"](\.\.?\/[^'"]+)\.[jt]s['"]/g
 

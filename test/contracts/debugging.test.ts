@@ -2,7 +2,7 @@ import { format } from 'node:util'
 import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
 import type { BuiltCode } from '../../src/apps/code/build.ts'
 import { type CodeRun, runAlgorithm, TestNetwork } from '../../src/contracts/index.ts'
-import { runAlgorithm as runUnmodified } from '../../src/contracts/measuring/v1-1/run.ts'
+import { runAlgorithm as runUnmodified } from '../../src/contracts/measuring/algorithms/run-code.ts'
 import { machineOfQueries } from '../../src/contracts/sandbox/sandbox.ts'
 import { builtWithMap, handWritten } from '../support/built-code.ts'
 

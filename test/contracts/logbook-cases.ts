@@ -1,5 +1,5 @@
 import { expect } from 'vitest'
-import { DCC_REPLACED_MAX } from '../../src/contracts/logbook/methods/dcc.ts'
+import { DCC_REPLACED_MAX } from '../../src/contracts/logbook/dcc.ts'
 import { type Chain, hashOf, type Result } from './support.ts'
 
 /** Produces every refusal of the contract logbook for refusals.test.ts. */

@@ -1,5 +1,5 @@
 import type { Answer } from '../../src/contracts/index.ts'
-import { ALGORITHMS } from '../../src/contracts/measuring/algorithms.ts'
+import { ALGORITHMS } from '../../src/contracts/measuring/algorithms/built-in.ts'
 import type {
   BrakeInputs,
   BrakeParameters,

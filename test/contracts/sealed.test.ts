@@ -5,7 +5,7 @@ import { dirname, join, resolve } from 'node:path'
 import ts from 'typescript'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { CODE_HASHES } from '../../src/contracts/code-hashes.ts'
-import { ALGORITHMS } from '../../src/contracts/measuring/algorithms.ts'
+import { ALGORITHMS } from '../../src/contracts/measuring/algorithms/built-in.ts'
 import { SEALS } from '../../src/sealed/seals.ts'
 
 const compilerOptions = { target: ts.ScriptTarget.ES2023, module: ts.ModuleKind.ESNext, verbatimModuleSyntax: true }

@@ -30,7 +30,10 @@ const INDEX_ALIAS = 'index__.'
 /** Returns the path of a compiled module of src/contracts/sandbox/guest. */
 export const guest = (name: string): string => createRequire(import.meta.url).resolve(`#sandbox-guest/${name}`)
 
-const isOwnModule = (path: string): boolean => path.startsWith(resolve(guest('library'), '../../../..'))
+/** Returns the path of the compiled module that stands for `etalon/contracts` in the sandbox. */
+const library = (): string => createRequire(import.meta.url).resolve('#sandbox-library')
+
+const isOwnModule = (path: string): boolean => path.startsWith(resolve(library(), '../../..'))
 
 /**
  * Bundles an entry module and its imports.
@@ -91,7 +94,7 @@ function problemOf({ code, message }: RolldownLog): string {
   const place = /─\[ (.+?) \]/.exec(text)?.[1]
   const problem = (text.split('\n')[0] ?? '')
     .replace(/^\[\w+\] /, '')
-    .replace(/by ".*guest.library\.js"\./, 'by etalon/contracts in the sandbox')
+    .replace(/by ".*sandbox.library\.js"\./, 'by etalon/contracts in the sandbox')
   const said = code === 'INVALID_TLA_FORMAT' ? 'the sandbox has no top-level await' : problem
   return place === undefined || place.startsWith(ENTRY) ? said : `${said}, at ${place}`
 }
@@ -111,7 +114,7 @@ function pluginOf(entry: string): Plugin {
     name: 'sandbox',
     async resolveId(name, importer, { kind }) {
       if (name === ENTRY) return name
-      if (name === 'etalon/contracts') return guest('library')
+      if (name === 'etalon/contracts') return library()
       // A package's `browser` field may replace or omit a Node module, so try to resolve the import before rejecting
       // it.
       const found = /^etalon($|\/)/.test(name) ? undefined : await this.resolve(name, importer, { kind })
@@ -129,6 +132,6 @@ function pluginOf(entry: string): Plugin {
     },
     // Let the bundler drop unused etalon modules, except the built-in replacements, which work through side effects.
     transform: (_code, id) =>
-      isOwnModule(id) && !id.startsWith(resolve(guest('library'), '../builtins')) ? { moduleSideEffects: false } : null,
+      isOwnModule(id) && !id.startsWith(resolve(guest('select'), '../builtins')) ? { moduleSideEffects: false } : null,
   }
 }

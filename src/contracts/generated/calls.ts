@@ -39,10 +39,10 @@ import type { Deployment } from '../governance/v2-4/records.ts'
 import type { ObserverRecord } from '../governance/v2-5/records.ts'
 import type { MemberRecord, OrganizationRecord } from '../identity/records.ts'
 import type { DccItem, DccRecord, DccStatus } from '../logbook/records.ts'
-import type { Finding, VersionProblem } from '../measuring/evaluation.ts'
+import type { Finding, VersionProblem } from '../measuring/algorithms/evaluation.ts'
+import type { Calibration, CalibrationRecord } from '../measuring/calibration/records.ts'
+import type { Attestation } from '../measuring/files/records.ts'
 import type { LogRecord, SoftwareRecord, SystemRecord } from '../measuring/records.ts'
-import type { Attestation } from '../measuring/v1-2/records.ts'
-import type { Calibration, CalibrationRecord } from '../measuring/v1-3/records.ts'
 import type { ApprovalRecord, CountersRecord } from '../pki/records.ts'
 import type {
   CohortRecord,

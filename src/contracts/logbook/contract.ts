@@ -1,6 +1,6 @@
 import type { Contract } from '../engine/contract.ts'
-import { registerDcc, revokeDcc } from './methods/dcc.ts'
-import { append, record } from './methods/entries.ts'
+import { registerDcc, revokeDcc } from './dcc.ts'
+import { append, record } from './entries.ts'
 import { queries } from './queries.ts'
 import { refusals } from './refusals.ts'
 

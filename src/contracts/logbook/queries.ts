@@ -2,8 +2,8 @@ import { Hash, Limit, Name, PAGE_MAX } from '../engine/argument-types.ts'
 import { defineQuery, type QueryContext } from '../engine/contract.ts'
 import { hashText } from '../engine/text.ts'
 import { object, Type } from '../engine/type.ts'
-import { DCC_IDENTIFIER_BYTES_MAX, DccIdentifier } from './methods/dcc.ts'
-import { Category, Subject } from './methods/entries.ts'
+import { DCC_IDENTIFIER_BYTES_MAX, DccIdentifier } from './dcc.ts'
+import { Category, Subject } from './entries.ts'
 import {
   type ChainRecord,
   categories,

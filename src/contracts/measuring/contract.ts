@@ -1,8 +1,8 @@
 import type { Contract } from '../engine/contract.ts'
-import { approve, propose, withdraw } from './methods/software.ts'
-import { measure, register, retire } from './methods/systems.ts'
 import { queries } from './queries.ts'
 import { refusals } from './refusals.ts'
+import { approve, propose, withdraw } from './software/propose.ts'
+import { measure, register, retire } from './systems/register.ts'
 
 /**
  * Distributed measuring systems. Sensors send raw data, and every replica computes the result with an approved version

@@ -1,12 +1,12 @@
 import { Hash, HeightArgument, Limit, Name } from '../engine/argument-types.ts'
 import { defineQuery, type StateView } from '../engine/contract.ts'
 import { object, Type } from '../engine/type.ts'
-import { ALGORITHMS } from './algorithms.ts'
-import { evaluate, findingHash, inputHash, isShipped, versionProblem } from './evaluation.ts'
-import { Version } from './methods/software.ts'
-import { System } from './methods/systems.ts'
+import { ALGORITHMS } from './algorithms/built-in.ts'
+import { evaluate, findingHash, inputHash, isShipped, versionProblem } from './algorithms/evaluation.ts'
 import { logs, type SoftwareRecord, softwareVersions, systems } from './records.ts'
 import { Inputs } from './schemas.ts'
+import { Version } from './software/propose.ts'
+import { System } from './systems/register.ts'
 
 /** Creates the `identify` query. WELMEC 7.2 (P1/U2) requires software to identify itself on request. */
 export const identifyWith = (canRun: (state: StateView, record: SoftwareRecord) => boolean) =>

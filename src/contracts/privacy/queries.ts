@@ -1,9 +1,9 @@
 import { Limit, Name } from '../engine/argument-types.ts'
 import { defineQuery } from '../engine/contract.ts'
 import { object, Type } from '../engine/type.ts'
+import { Cohort } from './cohorts.ts'
+import { DocumentName } from './documents.ts'
 import { Meter } from './meters.ts'
-import { Cohort } from './methods/cohorts.ts'
-import { DocumentName } from './methods/documents.ts'
 import { cohorts, contributions, documents, isErased, paillierKeys, recipientKeys } from './records.ts'
 
 export const queries = {

@@ -1,4 +1,4 @@
-import { PART_BYTES, PROGRAM_BYTES_MAX } from '../../../src/contracts/measuring/v1-2/records.ts'
+import { PART_BYTES, PROGRAM_BYTES_MAX } from '../../../src/contracts/measuring/files/records.ts'
 import { CAR } from '../../contracts/measuring-support.ts'
 import type { Call, Driver } from '../driver.ts'
 import { approval, approveVersion, switchMeasuring } from '../generate/algorithms.ts'

@@ -7,8 +7,8 @@ import { measuring } from '../contract.ts'
 import { identifyWith, queries } from '../queries.ts'
 import { isCode, softwareVersions } from '../records.ts'
 import type { refusals } from '../refusals.ts'
+import { measure, measureCode, measureSigned, register } from '../results/measure.ts'
 import { approve, canRun, proposeCode } from './software.ts'
-import { measure, measureCode, measureSigned, register } from './systems.ts'
 
 const added = {
   ...uploadRefusals('measuring'),

@@ -3,10 +3,10 @@ import { Hash, Name } from '../../engine/argument-types.ts'
 import { defineMethod, type MethodContext, type StateView } from '../../engine/contract.ts'
 import { table } from '../../engine/table.ts'
 import { object, Type } from '../../engine/type.ts'
-import { isShipped } from '../evaluation.ts'
-import { addVersion, approve as approveAny, PROPOSAL_REFUSALS, TERMS, Version } from '../methods/software.ts'
+import { isShipped } from '../algorithms/evaluation.ts'
+import { parseObject } from '../algorithms/run-code.ts'
 import { CODE_PREFIX, isCode, type SoftwareRecord, softwareVersions } from '../records.ts'
-import { parseObject } from './run.ts'
+import { addVersion, approve as approveAny, PROPOSAL_REFUSALS, TERMS, Version } from '../software/propose.ts'
 
 /**
  * Maximum length of a custom algorithm's parameters, as JSON.

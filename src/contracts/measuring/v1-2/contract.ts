@@ -1,11 +1,11 @@
 import { type ContractChanges, nextVersion } from '../../engine/next-version.ts'
 import { GOVERNANCE } from '../../governance/model.ts'
+import { approve, canRun, proposeProgram } from '../files/keep.ts'
+import { completeFile, uploadFile } from '../files/upload.ts'
 import { identifyWith } from '../queries.ts'
+import { measureAttested, refusingPrograms, Settings } from '../results/attested.ts'
+import { measure, measureCode, measureSigned } from '../results/measure.ts'
 import { measuring11 } from '../v1-1/contract.ts'
-import { measure, measureCode, measureSigned } from '../v1-1/systems.ts'
-import { completeFile, uploadFile } from './files.ts'
-import { approve, canRun, proposeProgram } from './software.ts'
-import { measureAttested, refusingPrograms, Settings } from './systems.ts'
 
 const refusals = {
   'measuring/bad-file': {

@@ -1,8 +1,8 @@
 import { type ContractChanges, nextVersion } from '../../engine/next-version.ts'
+import { calibrate, system } from '../calibration/calibrate.ts'
+import { completeFile, uploadFile } from '../files/drafts.ts'
+import { approve, proposeProgram, withdraw } from '../software/approve.ts'
 import { measuring12 } from '../v1-2/contract.ts'
-import { calibrate, system } from './calibration.ts'
-import { completeFile, uploadFile } from './files.ts'
-import { approve, proposeProgram, withdraw } from './software.ts'
 import { measureAttested, measureCode, measureSigned, Settings } from './systems.ts'
 
 const refusals = {

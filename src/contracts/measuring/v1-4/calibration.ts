@@ -1,13 +1,13 @@
 import { defineMethod, type Json, type Method, type MethodContext } from '../../engine/contract.ts'
 import { object, Type } from '../../engine/type.ts'
 import { Counter } from '../../pki/model.ts'
+import * as before from '../calibration/calibrate.ts'
+import { trackVersion } from '../calibration/correcting-versions.ts'
+import { addRevision, currentSinceCounter } from '../calibration/revisions.ts'
 import { softwareVersions } from '../records.ts'
-import { lastCounters } from '../v1-1/systems.ts'
-import * as before from '../v1-3/calibration.ts'
-import * as software from '../v1-3/software.ts'
-import { trackVersion } from './correcting-versions.ts'
-import { hasOperated } from './operators.ts'
-import { addRevision, currentSinceCounter } from './revisions.ts'
+import { lastCounters } from '../results/measure.ts'
+import * as software from '../software/approve.ts'
+import { hasOperated } from '../systems/operators.ts'
 
 /** Returns the first counter to which a calibration applies. */
 function firstCounter(

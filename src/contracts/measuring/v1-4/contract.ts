@@ -1,7 +1,7 @@
 import { type ContractChanges, nextVersion } from '../../engine/next-version.ts'
+import { measure, measureAttested, measureCode, measureSigned } from '../results/attempt.ts'
 import { measuring13 } from '../v1-3/contract.ts'
 import { approve, calibrate, proposeProgram } from './calibration.ts'
-import { measure, measureAttested, measureCode, measureSigned } from './systems.ts'
 
 const refusals = {
   'measuring/sealed': {

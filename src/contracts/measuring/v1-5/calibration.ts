@@ -1,8 +1,8 @@
 import { defineMethod } from '../../engine/contract.ts'
+import { CALIBRATION_REFUSALS, calibrate as first } from '../calibration/calibrate.ts'
+import { notePrepared } from '../calibration/ignored-values.ts'
 import { softwareVersions, systems } from '../records.ts'
-import { CALIBRATION_REFUSALS, calibrate as first } from '../v1-3/calibration.ts'
 import * as before from '../v1-4/calibration.ts'
-import { notePrepared } from './ignored-values.ts'
 
 export const calibrate = defineMethod({
   summary: `${first.summary} Changing an instrument's values requires \`fromCounter\`, its first counter with the new ones.`,

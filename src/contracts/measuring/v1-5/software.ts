@@ -1,9 +1,9 @@
 import type { Json, Method } from '../../engine/contract.ts'
 import { type Schema, Type } from '../../engine/type.ts'
-import * as shipped from '../methods/software.ts'
+import { deviceParametersOf } from '../calibration/records.ts'
 import { softwareVersions } from '../records.ts'
+import * as shipped from '../software/propose.ts'
 import * as code from '../v1-1/software.ts'
-import { deviceParametersOf } from '../v1-3/records.ts'
 import * as before from '../v1-4/calibration.ts'
 import { type RetiringRecord, retiredParametersOf } from './records.ts'
 

@@ -1,9 +1,9 @@
 import type { AlgorithmDeclaration, ContractDeclaration, DeclaredQuery } from '../../code/code-file.ts'
+import type { AlgorithmDefinition } from '../../code/define-algorithm.ts'
 import type { Contract, Json, Method, Query } from '../../engine/contract.ts'
 import { keywordProblem } from '../../engine/keywords.ts'
 import { assertNotAsync } from '../../engine/promises.ts'
 import type { Schema } from '../../engine/type.ts'
-import type { AlgorithmDefinition } from '../../measuring/v1-1/define-algorithm.ts'
 
 /** This module runs in the sandbox at build time, to extract the declaration. It is not included in the code file. */
 

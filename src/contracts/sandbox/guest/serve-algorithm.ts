@@ -1,6 +1,6 @@
+import type { AlgorithmDefinition } from '../../code/define-algorithm.ts'
 import { explain } from '../../engine/schema.ts'
 import type { Schema } from '../../engine/type.ts'
-import type { AlgorithmDefinition } from '../../measuring/v1-1/define-algorithm.ts'
 import { checkOf } from './fits.ts'
 import { type Entry, encodeJson } from './message.ts'
 

@@ -3,10 +3,17 @@ import { Name } from '../../engine/argument-types.ts'
 import { type Ahead, defineMethod, type Json, type MethodContext } from '../../engine/contract.ts'
 import { type ObjectOf, object, Type } from '../../engine/type.ts'
 import { organizations } from '../../identity/model.ts'
-import { type Evaluated, evaluateMeasurement, evaluating, inputHash, isShipped, versionProblem } from '../evaluation.ts'
+import {
+  type Evaluated,
+  evaluateMeasurement,
+  evaluating,
+  inputHash,
+  isShipped,
+  versionProblem,
+} from '../algorithms/evaluation.ts'
 import { logs, makers, type SoftwareRecord, type SystemRecord, softwareVersions, systems } from '../records.ts'
 import { Inputs, type InputsOf } from '../schemas.ts'
-import { Version } from './software.ts'
+import { Version } from '../software/propose.ts'
 
 export const System = Type.String({ minLength: 1, maxLength: 96, pattern: '^[A-Za-z0-9][A-Za-z0-9._:-]*$' })
 

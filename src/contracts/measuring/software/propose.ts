@@ -2,7 +2,7 @@ import { Hash, HeightArgument, Name } from '../../engine/argument-types.ts'
 import { defineMethod, type Json, type MethodContext, type MutableStateView } from '../../engine/contract.ts'
 import { parametersHash } from '../../engine/settings.ts'
 import { object, type Static, Type } from '../../engine/type.ts'
-import { ALGORITHMS } from '../algorithms.ts'
+import { ALGORITHMS } from '../algorithms/built-in.ts'
 import { APPROVALS_MAX, makers, type SoftwareRecord, softwareVersions } from '../records.ts'
 import { Parameters } from '../schemas.ts'
 

@@ -4,11 +4,10 @@ import { Hash, Name } from '../../engine/argument-types.ts'
 import { defineMethod, type MethodContext, type StateView } from '../../engine/contract.ts'
 import { type Refusing, table } from '../../engine/table.ts'
 import { object, type Schema, Type } from '../../engine/type.ts'
-import { addVersion, PROPOSAL_REFUSALS, TERMS, Version } from '../methods/software.ts'
+import { parseObject, Result } from '../algorithms/run-code.ts'
 import { type SoftwareRecord, softwareVersions } from '../records.ts'
-import { parseObject, Result } from '../v1-1/run.ts'
+import { addVersion, PROPOSAL_REFUSALS, TERMS, Version } from '../software/propose.ts'
 import * as before from '../v1-1/software.ts'
-import { filesOf, keepFile } from './files.ts'
 import {
   type FileRecord,
   files,
@@ -18,6 +17,7 @@ import {
   type ProgramRecord,
   partCount,
 } from './records.ts'
+import { filesOf, keepFile } from './upload.ts'
 
 /**
  * Maximum number of test vectors per program. Each may be as large as a program.

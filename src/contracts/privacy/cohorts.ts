@@ -4,17 +4,17 @@ import {
   fromDigits,
   toDigits,
   verifyOpening,
-} from '../../../base/crypto/paillier.ts'
-import { parseUnit, UNIT_LENGTH_MAX } from '../../../metrology/formats/frozen/units.ts'
-import { Name } from '../../engine/argument-types.ts'
-import { defineMethod, type MethodContext } from '../../engine/contract.ts'
-import { hashText } from '../../engine/text.ts'
-import { object, Type } from '../../engine/type.ts'
-import { SIGNATURE_COST } from '../../pki/model.ts'
-import { demandSigned, Meter, MeterSignature } from '../meters.ts'
-import { type CohortRecord, cohorts, contributions, paillierKeys } from '../records.ts'
-import { CHECK_COST, type Settings, spendCheck } from '../settings.ts'
+} from '../../base/crypto/paillier.ts'
+import { parseUnit, UNIT_LENGTH_MAX } from '../../metrology/formats/frozen/units.ts'
+import { Name } from '../engine/argument-types.ts'
+import { defineMethod, type MethodContext } from '../engine/contract.ts'
+import { hashText } from '../engine/text.ts'
+import { object, Type } from '../engine/type.ts'
+import { SIGNATURE_COST } from '../pki/model.ts'
 import { ModuloN, ModuloNSquared } from './keys.ts'
+import { demandSigned, Meter, MeterSignature } from './meters.ts'
+import { type CohortRecord, cohorts, contributions, paillierKeys } from './records.ts'
+import { CHECK_COST, type Settings, spendCheck } from './settings.ts'
 
 /**
  * Largest `minimum` number of contributions that a cohort can require.

@@ -3,7 +3,7 @@ import type { Digest } from '../../../protocol/types/index.ts'
 import type { MutableStateView, StateView } from '../../engine/contract.ts'
 import { table } from '../../engine/table.ts'
 import type { SoftwareRecord, SystemRecord } from '../records.ts'
-import { completeValuesProblem, type Problem } from '../v1-3/device-values.ts'
+import { completeValuesProblem, type Problem } from './device-values.ts'
 import {
   type Calibration,
   type CalibrationRecord,
@@ -11,7 +11,7 @@ import {
   calibrations,
   type DeviceValues,
   deviceParametersOf,
-} from '../v1-3/records.ts'
+} from './records.ts'
 
 /** Selects device values by an instrument's counter. The contract and the attesting replicas both use these rules. */
 

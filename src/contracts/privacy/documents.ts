@@ -1,8 +1,8 @@
-import { fromBase64, toHex } from '../../../base/bytes.ts'
-import { Hash, Name } from '../../engine/argument-types.ts'
-import { defineMethod } from '../../engine/contract.ts'
-import { object, Type } from '../../engine/type.ts'
-import { type DocumentRecord, documents, holdersOf, isErased, recipientKeys } from '../records.ts'
+import { fromBase64, toHex } from '../../base/bytes.ts'
+import { Hash, Name } from '../engine/argument-types.ts'
+import { defineMethod } from '../engine/contract.ts'
+import { object, Type } from '../engine/type.ts'
+import { type DocumentRecord, documents, holdersOf, isErased, recipientKeys } from './records.ts'
 
 /**
  * Maximum length of a ciphertext that is stored on the ledger, in base64.

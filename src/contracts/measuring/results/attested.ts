@@ -12,13 +12,13 @@ import { defineMethod, type Json, type Method, type MethodContext } from '../../
 import { object, type Schema, type Static, Type } from '../../engine/type.ts'
 import { GOVERNANCE, register, type ViewRecord, views } from '../../governance/model.ts'
 import { SIGNATURE_COST } from '../../pki/model.ts'
-import { type Evaluated, findingHash, findingWith, versionProblem } from '../evaluation.ts'
-import { Version } from '../methods/software.ts'
-import { logMeasurement, operatedSystem, System } from '../methods/systems.ts'
+import { type Evaluated, findingHash, findingWith, versionProblem } from '../algorithms/evaluation.ts'
+import { canRun, ProgramResult } from '../files/keep.ts'
+import { type Attestation, isProgram } from '../files/records.ts'
 import { type SoftwareRecord, softwareVersions, systems } from '../records.ts'
-import * as before from '../v1-1/systems.ts'
-import { type Attestation, isProgram } from './records.ts'
-import { canRun, ProgramResult } from './software.ts'
+import { Version } from '../software/propose.ts'
+import { logMeasurement, operatedSystem, System } from '../systems/register.ts'
+import * as before from './measure.ts'
 
 /** The length of an Ed25519 signature in base64. */
 const SIGNATURE_LENGTH = 88

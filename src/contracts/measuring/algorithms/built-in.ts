@@ -1,10 +1,10 @@
-import type { Algorithm, Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.ts'
-import { brake1 } from '../../sealed/contracts/measuring/algorithms/brake-1.ts'
-import { brake2 } from '../../sealed/contracts/measuring/algorithms/brake-2.ts'
-import { energy1 } from '../../sealed/contracts/measuring/algorithms/energy-1.ts'
-import { speed1 } from '../../sealed/contracts/measuring/algorithms/speed-1.ts'
-import { SEALS } from '../../sealed/seals.ts'
-import type { InputsOf, ParametersOf } from './schemas.ts'
+import type { Algorithm, Computed } from '../../../sealed/contracts/measuring/algorithms/algorithm.ts'
+import { brake1 } from '../../../sealed/contracts/measuring/algorithms/brake-1.ts'
+import { brake2 } from '../../../sealed/contracts/measuring/algorithms/brake-2.ts'
+import { energy1 } from '../../../sealed/contracts/measuring/algorithms/energy-1.ts'
+import { speed1 } from '../../../sealed/contracts/measuring/algorithms/speed-1.ts'
+import { SEALS } from '../../../sealed/seals.ts'
+import type { InputsOf, ParametersOf } from '../schemas.ts'
 
 export type { Computed }
 

@@ -1,8 +1,8 @@
 import type { Digest } from '../../../protocol/types/index.ts'
 import type { Moment } from '../../engine/contract.ts'
 import { table } from '../../engine/table.ts'
+import type { ProgramRecord, TestVector } from '../files/records.ts'
 import type { SoftwareRecord, SystemRecord } from '../records.ts'
-import type { ProgramRecord, TestVector } from '../v1-2/records.ts'
 
 /** State that 1.3.0 adds: a program's profile, and each instrument's device parameters. */
 

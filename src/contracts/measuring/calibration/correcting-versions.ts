@@ -1,10 +1,10 @@
 import type { Height } from '../../../protocol/types/index.ts'
 import type { MethodContext, StateView } from '../../engine/contract.ts'
 import { table } from '../../engine/table.ts'
-import { versionProblem } from '../evaluation.ts'
+import { versionProblem } from '../algorithms/evaluation.ts'
+import { canRun } from '../files/keep.ts'
 import { type SoftwareRecord, type SystemRecord, softwareVersions } from '../records.ts'
-import { canRun } from '../v1-2/software.ts'
-import { calibrationId, calibrations, deviceParametersOf } from '../v1-3/records.ts'
+import { calibrationId, calibrations, deviceParametersOf } from './records.ts'
 
 /**
  * Keeps an operator from avoiding a device value by choosing a version that does not read it. Instruments do not sign

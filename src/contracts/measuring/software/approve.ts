@@ -2,13 +2,9 @@ import { Hash, Name } from '../../engine/argument-types.ts'
 import { encodeCanonical } from '../../engine/canonical.ts'
 import { defineMethod, type MethodContext } from '../../engine/contract.ts'
 import { object, Type } from '../../engine/type.ts'
-import { Version, withdraw as withdrawAny } from '../methods/software.ts'
-import { softwareVersions } from '../records.ts'
-import { parseObject } from '../v1-1/run.ts'
-import { ParametersText } from '../v1-1/software.ts'
-import * as before from '../v1-2/software.ts'
-import { completeValuesProblem } from './device-values.ts'
-import { holdFiles } from './files.ts'
+import { ProgramResult } from '../algorithms/output.ts'
+import { parseObject } from '../algorithms/run-code.ts'
+import { completeValuesProblem } from '../calibration/device-values.ts'
 import {
   type DeviceParameter,
   type DeviceTestVector,
@@ -16,8 +12,12 @@ import {
   deviceParametersOf,
   NEWEST_PROFILE,
   type ProfiledRecord,
-} from './records.ts'
-import { ProgramResult } from './result.ts'
+} from '../calibration/records.ts'
+import { holdFiles } from '../files/drafts.ts'
+import * as before from '../files/keep.ts'
+import { softwareVersions } from '../records.ts'
+import { ParametersText } from '../v1-1/software.ts'
+import { Version, withdraw as withdrawAny } from './propose.ts'
 
 /**
  * Maximum number of device parameters that a software version can declare.

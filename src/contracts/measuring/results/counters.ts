@@ -1,7 +1,7 @@
 import { assert } from '../../../base/assert.ts'
 import type { StateView } from '../../engine/contract.ts'
 import { table } from '../../engine/table.ts'
-import { type CounterRules, lastCounters } from '../v1-1/systems.ts'
+import { type CounterRules, lastCounters } from './measure.ts'
 
 /**
  * How far a counter may lie below the highest counter that its instrument has used.

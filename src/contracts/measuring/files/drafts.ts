@@ -2,8 +2,8 @@ import type { Digest } from '../../../protocol/types/index.ts'
 import type { MethodContext, MutableStateView, StateView } from '../../engine/contract.ts'
 import { table } from '../../engine/table.ts'
 import { softwareVersions } from '../records.ts'
-import * as before from '../v1-2/files.ts'
-import { files, type ProgramRecord } from '../v1-2/records.ts'
+import { files, type ProgramRecord } from './records.ts'
+import * as before from './upload.ts'
 
 /** Keeps the files of pending proposals. Version 1.2.0 deletes those files like any other old draft. */
 

@@ -2,9 +2,9 @@ import type { Height } from '../../../protocol/types/index.ts'
 import type { MethodContext, StateView } from '../../engine/contract.ts'
 import { table } from '../../engine/table.ts'
 import { type SoftwareRecord, type SystemRecord, softwareVersions } from '../records.ts'
-import { calibrationId, calibrations, type DeviceValues, deviceParametersOf } from '../v1-3/records.ts'
-import { isApplied } from '../v1-4/correcting-versions.ts'
-import { retiredParametersOf } from './records.ts'
+import { retiredParametersOf } from '../v1-5/records.ts'
+import { isApplied } from './correcting-versions.ts'
+import { calibrationId, calibrations, type DeviceValues, deviceParametersOf } from './records.ts'
 
 /** Finds the stored values that a version must not ignore. The contract, the attesters and the commands share this. */
 

@@ -1,6 +1,6 @@
 import type { Schema } from '../../engine/type.ts'
-import type { Computed } from '../algorithms.ts'
-import { resultWithUpTo } from '../v1-1/run.ts'
+import type { Computed } from './built-in.ts'
+import { resultWithUpTo } from './run-code.ts'
 
 /**
  * Maximum number of values in the result of a program with a profile. The same limit applies to its checks and its

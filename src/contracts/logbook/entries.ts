@@ -1,15 +1,11 @@
-import { DECIMAL_LENGTH_MAX } from '../../../metrology/formats/frozen/decimal.ts'
-import {
-  DISTRIBUTION_LENGTH_MAX,
-  parseQuantity,
-  type QuantityText,
-} from '../../../metrology/formats/frozen/quantity.ts'
-import { UNIT_LENGTH_MAX } from '../../../metrology/formats/frozen/units.ts'
-import { Hash } from '../../engine/argument-types.ts'
-import { defineMethod, type MethodContext } from '../../engine/contract.ts'
-import { hashText } from '../../engine/text.ts'
-import { object, type Static, Type } from '../../engine/type.ts'
-import { categories, subjects } from '../records.ts'
+import { DECIMAL_LENGTH_MAX } from '../../metrology/formats/frozen/decimal.ts'
+import { DISTRIBUTION_LENGTH_MAX, parseQuantity, type QuantityText } from '../../metrology/formats/frozen/quantity.ts'
+import { UNIT_LENGTH_MAX } from '../../metrology/formats/frozen/units.ts'
+import { Hash } from '../engine/argument-types.ts'
+import { defineMethod, type MethodContext } from '../engine/contract.ts'
+import { hashText } from '../engine/text.ts'
+import { object, type Static, Type } from '../engine/type.ts'
+import { categories, subjects } from './records.ts'
 
 /**
  * Maximum length of an entry's payload.

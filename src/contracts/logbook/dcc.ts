@@ -1,15 +1,9 @@
-import { utf8 } from '../../../base/bytes.ts'
-import { Hash, Name } from '../../engine/argument-types.ts'
-import { defineMethod, type MethodContext } from '../../engine/contract.ts'
-import { hashText } from '../../engine/text.ts'
-import { object, Type } from '../../engine/type.ts'
-import {
-  certificateHashes,
-  certificateIssuers,
-  certificates,
-  DCC_SIGNATURE_STATES,
-  type DccRecord,
-} from '../records.ts'
+import { utf8 } from '../../base/bytes.ts'
+import { Hash, Name } from '../engine/argument-types.ts'
+import { defineMethod, type MethodContext } from '../engine/contract.ts'
+import { hashText } from '../engine/text.ts'
+import { object, Type } from '../engine/type.ts'
+import { certificateHashes, certificateIssuers, certificates, DCC_SIGNATURE_STATES, type DccRecord } from './records.ts'
 
 /**
  * Maximum number of calibrated items per certificate.

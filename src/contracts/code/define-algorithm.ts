@@ -1,5 +1,5 @@
-import type { Computed } from '../../../sealed/contracts/measuring/algorithms/algorithm.ts'
-import type { Schema } from '../../engine/type.ts'
+import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.ts'
+import type { Schema } from '../engine/type.ts'
 
 /** A custom measuring algorithm with raw data `I` and parameters `P`. Create one with {@link defineAlgorithm}. */
 export interface AlgorithmDefinition<I = unknown, P = unknown> {

@@ -6,14 +6,14 @@ import { defineMethod, type MethodContext, type TaskContext } from '../../engine
 import { table } from '../../engine/table.ts'
 import { object, type Static, Type } from '../../engine/type.ts'
 import { Counter, Instrument, instruments, isParty, measuringKey, SIGNATURE_COST, Signature } from '../../pki/model.ts'
-import { type Evaluated, evaluateMeasurement, evaluating } from '../evaluation.ts'
-import { Version } from '../methods/software.ts'
-import * as before from '../methods/systems.ts'
+import { type Evaluated, evaluateMeasurement, evaluating } from '../algorithms/evaluation.ts'
+import { evaluateCode, parseObject } from '../algorithms/run-code.ts'
 import { isCode, type SoftwareRecord, type SystemRecord } from '../records.ts'
 import { Inputs } from '../schemas.ts'
-import type { Origin } from './origin.ts'
-import { evaluateCode, parseObject } from './run.ts'
-import { canRun } from './software.ts'
+import { Version } from '../software/propose.ts'
+import * as before from '../systems/register.ts'
+import { canRun } from '../v1-1/software.ts'
+import type { Origin } from './records.ts'
 
 /**
  * Maximum length of the raw data for a custom algorithm, as JSON.

@@ -5,13 +5,13 @@ import {
   MODULUS_ROOTS,
   modulusProblem,
   verifyModulus,
-} from '../../../base/crypto/paillier.ts'
-import { Name } from '../../engine/argument-types.ts'
-import { defineMethod } from '../../engine/contract.ts'
-import { hashText } from '../../engine/text.ts'
-import { object, Type } from '../../engine/type.ts'
-import { moduli, type PaillierKeyRecord, paillierKeys } from '../records.ts'
-import { CHECK_COST, spendCheck } from '../settings.ts'
+} from '../../base/crypto/paillier.ts'
+import { Name } from '../engine/argument-types.ts'
+import { defineMethod } from '../engine/contract.ts'
+import { hashText } from '../engine/text.ts'
+import { object, Type } from '../engine/type.ts'
+import { moduli, type PaillierKeyRecord, paillierKeys } from './records.ts'
+import { CHECK_COST, spendCheck } from './settings.ts'
 
 const digits = (length: number) => Type.String({ minLength: length, maxLength: length, pattern: '^[0-9a-f]+$' })
 export const ModuloN = digits(MODULUS_DIGITS)

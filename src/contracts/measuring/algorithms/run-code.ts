@@ -11,7 +11,7 @@ import { explain } from '../../engine/schema.ts'
 import { hashText } from '../../engine/text.ts'
 import { object, type Schema, Type } from '../../engine/type.ts'
 import { type Code, machineOfCalls, Programs, parseMessage, sandboxed } from '../../sandbox/sandbox.ts'
-import { type Evaluated, type Evaluating, findingFrom, findingHash } from '../evaluation.ts'
+import { type Evaluated, type Evaluating, findingFrom, findingHash } from './evaluation.ts'
 
 /** Runs a custom algorithm from the ledger. Replicas, the CLI and the dashboard all use this module. */
 
