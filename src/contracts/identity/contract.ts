@@ -1,7 +1,9 @@
+import { audit } from '../engine/audit.ts'
 import type { Contract } from '../engine/contract.ts'
+import { did } from './did.ts'
 import { genesisEntries } from './genesis.ts'
 import { enroll, retire, rotate } from './methods.ts'
-import { queries } from './queries.ts'
+import { member, memberList, organization, organizationList } from './queries.ts'
 import { IDENTITY } from './records.ts'
 import { refusals } from './refusals.ts'
 
@@ -21,6 +23,6 @@ export const identity = {
   },
   refusals,
   methods: { enroll, retire, rotate },
-  queries,
+  queries: { organization, organizations: organizationList, member, members: memberList, did, audit },
   genesis: genesisEntries,
 } satisfies Contract<keyof typeof refusals>

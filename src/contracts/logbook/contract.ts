@@ -1,7 +1,7 @@
 import type { Contract } from '../engine/contract.ts'
 import { registerDcc, revokeDcc } from './dcc.ts'
 import { append, record } from './entries.ts'
-import { queries } from './queries.ts'
+import { categoryList, dcc, dccByHash, dccs, subjectList } from './queries.ts'
 import { refusals } from './refusals.ts'
 
 /**
@@ -24,5 +24,5 @@ export const logbook = {
   },
   refusals,
   methods: { append, record, registerDcc, revokeDcc },
-  queries,
+  queries: { subjects: subjectList, categories: categoryList, dcc, dccByHash, dccs },
 } satisfies Contract<keyof typeof refusals>

@@ -3,13 +3,15 @@ import { Hash, Name } from '../engine/argument-types.ts'
 import { defineMethod, type MethodContext } from '../engine/contract.ts'
 import { hashText } from '../engine/text.ts'
 import { object, Type } from '../engine/type.ts'
-import { certificateHashes, certificateIssuers, certificates, DCC_SIGNATURE_STATES, type DccRecord } from './records.ts'
+import {
+  certificateHashes,
+  certificateIssuers,
+  certificates,
+  DCC_ITEMS_MAX,
+  DCC_SIGNATURE_STATES,
+  type DccRecord,
+} from './records.ts'
 
-/**
- * Maximum number of calibrated items per certificate.
- * @limit items. Beyond the limit: `runtime/invalid-arguments`
- */
-export const DCC_ITEMS_MAX = 1_000
 /**
  * Maximum number of identifications, such as serial numbers, per calibrated item.
  * @limit identifications. Beyond the limit: `runtime/invalid-arguments`

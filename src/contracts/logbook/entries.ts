@@ -5,13 +5,8 @@ import { Hash } from '../engine/argument-types.ts'
 import { defineMethod, type MethodContext } from '../engine/contract.ts'
 import { hashText } from '../engine/text.ts'
 import { object, type Static, Type } from '../engine/type.ts'
-import { categories, subjects } from './records.ts'
+import { categories, PAYLOAD_LENGTH_MAX, subjects } from './records.ts'
 
-/**
- * Maximum length of an entry's payload.
- * @limit characters. Beyond the limit: `runtime/invalid-arguments`
- */
-export const PAYLOAD_LENGTH_MAX = 4096
 /**
  * Maximum number of references per entry.
  * @limit references. Beyond the limit: `runtime/invalid-arguments`

@@ -2,7 +2,18 @@ import { assert } from '../../base/assert.ts'
 import type { Moment } from '../engine/contract.ts'
 import { table } from '../engine/table.ts'
 
-/** The contract's state. */
+/** The contract's state, and the limits that clients check before they call. */
+
+/**
+ * Maximum length of an entry's payload.
+ * @limit characters. Beyond the limit: `runtime/invalid-arguments`
+ */
+export const PAYLOAD_LENGTH_MAX = 4096
+/**
+ * Maximum number of calibrated items per certificate.
+ * @limit items. Beyond the limit: `runtime/invalid-arguments`
+ */
+export const DCC_ITEMS_MAX = 1_000
 
 /**
  * The tail of a subject's or category's chain of entries. The entries themselves are in receipts and use no state. Each

@@ -2,7 +2,7 @@ import type { Contract } from '../engine/contract.ts'
 import { closeCohort, contribute, createCohort, openCohort } from './cohorts.ts'
 import { destroyKey, publish, registerRecipient } from './documents.ts'
 import { registerKey } from './keys.ts'
-import { queries } from './queries.ts'
+import { cohort, cohortList, contribution, document, documentList, key, keys, recipient } from './queries.ts'
 import { refusals } from './refusals.ts'
 import { settings } from './settings.ts'
 
@@ -41,6 +41,6 @@ export const privacy = {
     publish,
     destroyKey,
   },
-  queries,
+  queries: { key, keys, cohort, cohorts: cohortList, contribution, recipient, document, documents: documentList },
   settings,
 } satisfies Contract<keyof typeof refusals>
