@@ -11,11 +11,6 @@ import type { changes as governance25 } from '../../src/contracts/governance/v2-
 import type { identity } from '../../src/contracts/identity/index.ts'
 import type { logbook } from '../../src/contracts/logbook/index.ts'
 import type { measuring } from '../../src/contracts/measuring/contract.ts'
-import type { changes as measuring11 } from '../../src/contracts/measuring/v1-1/contract.ts'
-import type { changes as measuring12 } from '../../src/contracts/measuring/v1-2/contract.ts'
-import type { changes as measuring13 } from '../../src/contracts/measuring/v1-3/contract.ts'
-import type { changes as measuring14 } from '../../src/contracts/measuring/v1-4/contract.ts'
-import type { changes as measuring15 } from '../../src/contracts/measuring/v1-5/contract.ts'
 import type { pki } from '../../src/contracts/pki/contract.ts'
 import type { changes as pki21 } from '../../src/contracts/pki/v2-1/contract.ts'
 import type { changes as pki22 } from '../../src/contracts/pki/v2-2/contract.ts'
@@ -33,13 +28,7 @@ interface Contracts {
   readonly governance: Changed<Changed<typeof governance, typeof governance24>, typeof governance25>
   readonly identity: typeof identity
   readonly logbook: typeof logbook
-  readonly measuring: Changed<
-    Changed<
-      Changed<Changed<Changed<typeof measuring, typeof measuring11>, typeof measuring12>, typeof measuring13>,
-      typeof measuring14
-    >,
-    typeof measuring15
-  >
+  readonly measuring: ReturnType<typeof measuring>
   readonly pki: Changed<Changed<Changed<Changed<typeof pki, typeof pki21>, typeof pki22>, typeof pki23>, typeof pki24>
   readonly privacy: typeof privacy
 }

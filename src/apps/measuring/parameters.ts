@@ -5,7 +5,7 @@ import type { Json } from '../../contracts/engine/contract.ts'
 import { ContractMistake } from '../../contracts/engine/mistakes.ts'
 import { explain } from '../../contracts/engine/schema.ts'
 import { hashText } from '../../contracts/engine/text.ts'
-import { parseObject, proposeCode } from '../../contracts/measuring/model.ts'
+import { ParametersText, parseObject } from '../../contracts/measuring/model.ts'
 import { remedyOf } from '../../contracts/remedies.ts'
 import { SandboxFault } from '../../contracts/sandbox/faults.ts'
 import {
@@ -41,7 +41,7 @@ const NO_RAW_DATA = null
  */
 export function checkParameters(code: string, parameters: object): void {
   const text = JSON.stringify(parameters)
-  const tooLong = explain(proposeCode.args.properties?.parameters ?? {}, text)
+  const tooLong = explain(ParametersText, text)
   if (tooLong !== undefined) throw refusal('runtime/invalid-arguments', `in the parameters, ${tooLong}`)
   const parsed = parseObject(text, 'the parameters')
   const problem = 'problem' in parsed ? parsed.problem : rejectionBy(load(code), parsed.value as Json)

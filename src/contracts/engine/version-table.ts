@@ -48,6 +48,14 @@ export const when = <const T extends readonly unknown[]>(applies: boolean, ...it
   applies ? items : []
 
 /**
+ * Returns the fields if a rule applies, and otherwise none. Their type stays the same, because the generated call types
+ * describe today's version.
+ * @example
+ * return { id, ...fieldsIf(rules.keepsExpiry, { expiresMs }) }
+ */
+export const fieldsIf = <T extends object>(applies: boolean, fields: T): T => (applies ? fields : ({} as T))
+
+/**
  * Returns one contract for each row of a table, oldest first. Each lacks the methods, queries and arguments of later
  * rows, and the events and refusals that none of its own methods and queries lists.
  * @param formerTexts oldest first

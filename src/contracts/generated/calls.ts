@@ -41,8 +41,9 @@ import type { MemberRecord, OrganizationRecord } from '../identity/records.ts'
 import type { DccItem, DccRecord, DccStatus } from '../logbook/records.ts'
 import type { Finding, VersionProblem } from '../measuring/algorithms/evaluation.ts'
 import type { Calibration, CalibrationRecord } from '../measuring/calibration/records.ts'
-import type { Attestation } from '../measuring/files/records.ts'
-import type { LogRecord, SoftwareRecord, SystemRecord } from '../measuring/records.ts'
+import type { Attestation } from '../measuring/results/records.ts'
+import type { SoftwareRecord } from '../measuring/software/records.ts'
+import type { LogRecord, SystemRecord } from '../measuring/systems/records.ts'
 import type { ApprovalRecord, CountersRecord } from '../pki/records.ts'
 import type {
   CohortRecord,

@@ -12,9 +12,15 @@ export {
   type VersionProblem,
   versionProblem,
 } from './algorithms/evaluation.ts'
-export { PROGRAM_RESULT_BYTES_MAX, ProgramResult } from './algorithms/output.ts'
-export { type AlgorithmRun, evaluateCode, parseObject, Result, runAlgorithm } from './algorithms/run-code.ts'
-export { calibrationFor, completeValuesProblem, mergedParameters } from './calibration/device-values.ts'
+export { PROGRAM_RESULT_BYTES_MAX, ProgramResult, Result } from './algorithms/output.ts'
+export { type AlgorithmRun, evaluateCode, runAlgorithm } from './algorithms/run-code.ts'
+export { DeviceParameters, INPUTS_LENGTH_MAX, ParametersText, parseObject, VECTORS_MAX } from './arguments.ts'
+export {
+  calibrationFor,
+  completeValuesProblem,
+  declarationProblem,
+  mergedParameters,
+} from './calibration/device-values.ts'
 export { ignoredValuesAt, unretiredValueProblem } from './calibration/ignored-values.ts'
 export {
   type Calibration,
@@ -23,39 +29,25 @@ export {
   type DeviceValues,
   deviceParametersOf,
   deviceValuesKey,
-  NEWEST_PROFILE,
-  type Profile,
   type ProfiledRecord,
   profileOf,
+  type RetiringRecord,
+  retiredParametersOf,
 } from './calibration/records.ts'
 export { calibrationAt, type Revision, timelinesOf, valuesAt } from './calibration/revisions.ts'
-export { canRun, VECTORS_MAX } from './files/keep.ts'
-export {
-  type Attestation,
-  type FileRecord,
-  fileParts,
-  files,
-  isProgram,
-  PROGRAM_BYTES_MAX,
-  type ProgramKind,
-  partCount,
-  programKind,
-} from './files/records.ts'
-export { fileContent, joinParts, kindOfFile, uploadFileCalls } from './files/upload.ts'
+export { fileContent, joinParts, kindOfFile, uploadFileCalls } from './files/content.ts'
+export { type FileRecord, fileParts, files, PROGRAM_BYTES_MAX, type ProgramKind, partCount } from './files/records.ts'
+export { type Attestation, lastCounters, type Origin } from './results/records.ts'
+export { INTERVALS_MAX, Inputs, type InputsOf, type ParametersOf } from './schemas.ts'
 export {
   type Approval,
   isCode,
-  type LogRecord,
+  isProgram,
   makers,
-  measuringKeys,
+  NEWEST_PROFILE,
+  type Profile,
+  programKind,
   type SoftwareRecord,
-  type SystemRecord,
   softwareVersions,
-  systems,
-} from './records.ts'
-export { INPUTS_LENGTH_MAX, lastCounters } from './results/measure.ts'
-export type { Origin } from './results/records.ts'
-export { INTERVALS_MAX, Inputs, type InputsOf, type ParametersOf } from './schemas.ts'
-export { DeviceParameters, declarationProblem } from './software/approve.ts'
-export { proposeCode } from './v1-1/software.ts'
-export { type RetiringRecord, retiredParametersOf } from './v1-5/records.ts'
+} from './software/records.ts'
+export { type LogRecord, measuringKeys, type SystemRecord, systems } from './systems/records.ts'

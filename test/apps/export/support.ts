@@ -15,7 +15,7 @@ import { TABLE_NAMES, TABLES, type TableName } from '../../../src/apps/export/ta
 import { toHex } from '../../../src/base/bytes.ts'
 import { nativeSuite } from '../../../src/base/crypto/native.ts'
 import { ed25519PublicKey } from '../../../src/base/crypto/native-keys.ts'
-import { uploadFileCalls } from '../../../src/contracts/measuring/files/upload.ts'
+import { uploadFileCalls } from '../../../src/contracts/measuring/files/content.ts'
 import {
   commitArguments,
   commitReading,

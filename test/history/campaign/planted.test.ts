@@ -188,12 +188,7 @@ const PLANTS: readonly (readonly [what: string, history: string, edit: Edit, rep
     ['retiredParameters.toSorted().join()', 'retiredParameters.join()'],
     'measuring.approve',
   ],
-  [
-    'the need for a counter',
-    'measuring@1.5.0',
-    ['system.instrument !== undefined && added.length', 'added.length'],
-    'measuring.calibrate',
-  ],
+  ['the need for a counter', 'measuring@1.5.0', ['instrument !== null && isChange', 'isChange'], 'measuring.calibrate'],
   ['a parser rule', 'pki@2.0.0', ['offsetHours > 14', 'offsetHours > 13'], 'pki.anchor'],
   ['a rule for units', 'logbook@2.0.0', ['UNIT_FACTORS_MAX = 16', 'UNIT_FACTORS_MAX = 17'], 'logbook.record'],
   ['a limit of the engine', 'runtime@1e5742b', ['EVENTS_MAX = 64', 'EVENTS_MAX = 65'], 'runtime/contract-fault'],

@@ -1,4 +1,5 @@
-import type { SoftwareRecord, SystemRecord } from '../../../src/contracts/measuring/records.ts'
+import type { SoftwareRecord } from '../../../src/contracts/measuring/software/records.ts'
+import type { SystemRecord } from '../../../src/contracts/measuring/systems/records.ts'
 import { possessionStatement } from '../../../src/metrology/rules/pki/statements.ts'
 import { rawDataStatement } from '../../../src/metrology/rules/raw-data-statement.ts'
 import { BRAKE_PARAMETERS, codeHash } from '../../contracts/measuring-support.ts'

@@ -1,4 +1,5 @@
-import type { SoftwareRecord, SystemRecord } from '../../../src/contracts/measuring/records.ts'
+import type { SoftwareRecord } from '../../../src/contracts/measuring/software/records.ts'
+import type { SystemRecord } from '../../../src/contracts/measuring/systems/records.ts'
 import { BRAKE_PARAMETERS, codeHash, ENERGY_PARAMETERS, SPEED_PARAMETERS } from '../../contracts/measuring-support.ts'
 import { type Drafter, type Repertoire, sha256, type World } from './world.ts'
 

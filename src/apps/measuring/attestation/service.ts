@@ -6,10 +6,10 @@ import { encodeCanonical } from '../../../contracts/engine/canonical.ts'
 import type { Json, StateView } from '../../../contracts/engine/contract.ts'
 import { parametersHash } from '../../../contracts/engine/settings.ts'
 import { contractVersions, GOVERNANCE, isInForce } from '../../../contracts/governance/model.ts'
+import { canRun } from '../../../contracts/measuring/index.ts'
 import {
   calibrationAt,
   calibrationFor,
-  canRun,
   fileContent,
   mergedParameters,
   profileOf,

@@ -1,11 +1,12 @@
 import type { CryptoSuite } from '../../../base/crypto/suite.ts'
 import type { Digest, Height } from '../../../protocol/types/index.ts'
+import type { Computed } from '../../../sealed/contracts/measuring/algorithms/algorithm.ts'
 import { encodeCanonical } from '../../engine/canonical.ts'
 import type { Json } from '../../engine/contract.ts'
 import { hashText } from '../../engine/text.ts'
-import type { SoftwareRecord } from '../records.ts'
 import type { InputsOf } from '../schemas.ts'
-import { ALGORITHMS, type Computed } from './built-in.ts'
+import type { SoftwareRecord } from '../software/records.ts'
+import { ALGORITHMS } from './built-in.ts'
 
 /** The result of running a software version on raw data. The same inputs produce the same finding, bit for bit. */
 export type Finding = Computed & {

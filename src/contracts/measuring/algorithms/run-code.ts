@@ -1,17 +1,16 @@
-import { utf8 } from '../../../base/bytes.ts'
 import { nobleSuite } from '../../../base/crypto/noble.ts'
 import type { CryptoSuite } from '../../../base/crypto/suite.ts'
 import type { Computed } from '../../../sealed/contracts/measuring/algorithms/algorithm.ts'
-import { Name } from '../../engine/argument-types.ts'
-import { parseArguments } from '../../engine/arguments.ts'
 import { encodeCanonical } from '../../engine/canonical.ts'
 import type { Json } from '../../engine/contract.ts'
 import { ContractMistake } from '../../engine/mistakes.ts'
 import { explain } from '../../engine/schema.ts'
 import { hashText } from '../../engine/text.ts'
-import { object, type Schema, Type } from '../../engine/type.ts'
+import { object } from '../../engine/type.ts'
 import { type Code, machineOfCalls, Programs, parseMessage, sandboxed } from '../../sandbox/sandbox.ts'
+import type { Problem } from '../arguments.ts'
 import { type Evaluated, type Evaluating, findingFrom, findingHash } from './evaluation.ts'
+import { Result, Text } from './output.ts'
 
 /** Runs a custom algorithm from the ledger. Replicas, the CLI and the dashboard all use this module. */
 
@@ -25,69 +24,10 @@ const ALGORITHM_FUEL = 9_800_000
  * @limit bytes. Beyond the limit: The least recently used one is reloaded when needed.
  */
 const LOADED_ALGORITHMS_BYTES_MAX = 24 * 1024 * 1024
-/**
- * Maximum number of values in a custom algorithm's result. The same limit applies to its checks and its amounts.
- * @limit entries. Beyond the limit: `runtime/contract-fault`
- */
-const ENTRIES_MAX = 32
-/**
- * Maximum length of a text in a custom algorithm's output: a unit, a check's `demand`, or a problem description.
- * @limit characters. Beyond the limit: `runtime/contract-fault`
- */
-const TEXT_LENGTH_MAX = 256
 
-/**
- * Rejects characters that could move a terminal's cursor, start a new line or reorder the displayed text. The ranges
- * are listed explicitly, because Unicode character classes differ between Node versions.
- */
-const Text = Type.String({
-  minLength: 1,
-  maxLength: TEXT_LENGTH_MAX,
-  pattern: '^[^\\x00-\\x1f\\x7f-\\x9f\\u061c\\u200b-\\u200f\\u2028-\\u202e\\u2060-\\u2069\\ud800-\\udfff]*$',
-})
-const Decimal = Type.String({ maxLength: 40, pattern: '^-?(0|[1-9]\\d*)(\\.\\d+)?$' })
-
-/**
- * Returns the schema of an algorithm's result, with at most `maxItems` entries per list. It rejects unknown properties,
- * so an algorithm cannot set the verdict or the hashes of its finding.
- */
-export function resultWithUpTo(maxItems: number): Schema {
-  const listOf = (entry: Schema): Schema => Type.Array(entry, { maxItems })
-  return object({
-    values: listOf(
-      object({
-        name: Name,
-        value: Decimal,
-        unit: Text,
-        uncertainty: Type.Optional(Decimal),
-        coverageFactor: Type.Optional(Decimal),
-        coverageProbability: Type.Optional(Decimal),
-        distribution: Type.Optional(Name),
-      }),
-    ),
-    checks: listOf(object({ rule: Name, demand: Text, holds: Type.Boolean() })),
-    amounts: listOf(
-      object({ name: Name, amount: Decimal, currency: Type.String({ maxLength: 3, pattern: '^[A-Z]{3}$' }) }),
-    ),
-  })
-}
-
-export const Result = resultWithUpTo(ENTRIES_MAX)
 const ANSWERS = { done: object({ result: Result }), problem: object({ problem: Text }) }
 
 const programs = new Programs(LOADED_ALGORITHMS_BYTES_MAX)
-
-type Problem = { readonly problem: string }
-
-/** Parses free-form raw data or parameters as a JSON object, under the same rules as a call's arguments. */
-export function parseObject(text: string, what: string): { readonly value: object } | Problem {
-  const parsed = parseArguments(utf8(text))
-  if ('problem' in parsed) return { problem: parsed.problem.replace('the arguments', what) }
-  const { value } = parsed
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
-    ? { value }
-    : { problem: `${what} are no JSON object` }
-}
 
 /**
  * Runs an algorithm in the sandbox. Its input is canonical JSON, because property order does not affect the hashes and

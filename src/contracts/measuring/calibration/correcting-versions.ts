@@ -2,8 +2,9 @@ import type { Height } from '../../../protocol/types/index.ts'
 import type { MethodContext, StateView } from '../../engine/contract.ts'
 import { table } from '../../engine/table.ts'
 import { versionProblem } from '../algorithms/evaluation.ts'
-import { canRun } from '../files/keep.ts'
-import { type SoftwareRecord, type SystemRecord, softwareVersions } from '../records.ts'
+import { canRun } from '../software/can-run.ts'
+import { type SoftwareRecord, softwareVersions } from '../software/records.ts'
+import type { SystemRecord } from '../systems/records.ts'
 import { calibrationId, calibrations, deviceParametersOf } from './records.ts'
 
 /**

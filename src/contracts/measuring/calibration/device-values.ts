@@ -1,5 +1,7 @@
 import type { StateView } from '../../engine/contract.ts'
-import type { SoftwareRecord, SystemRecord } from '../records.ts'
+import type { Problem } from '../arguments.ts'
+import type { SoftwareRecord } from '../software/records.ts'
+import type { SystemRecord } from '../systems/records.ts'
 import {
   type Calibration,
   calibrationId,
@@ -11,7 +13,15 @@ import {
 
 /** The rules for device values, which the contract, the attesting replicas and every recomputation share. */
 
-export type Problem = { readonly problem: string }
+/** Returns why the declared device parameters are invalid or clash with the version's parameters, or `undefined`. */
+export function declarationProblem(declared: readonly DeviceParameter[], parameters: object): string | undefined {
+  for (const [at, { name, minimum, maximum }] of declared.entries()) {
+    if (minimum > maximum) return `the minimum of ${name} is above its maximum`
+    if (declared.findIndex((other) => other.name === name) < at) return `${name} is declared twice`
+    if (Object.hasOwn(parameters, name)) return `${name} is both a parameter and a device parameter`
+  }
+  return undefined
+}
 
 /**
  * Returns why the values are invalid for the declared parameters, or `undefined` if they are valid. Not every parameter

@@ -1,10 +1,9 @@
 import type { Height } from '../../../protocol/types/index.ts'
-import type { MethodContext, StateView } from '../../engine/contract.ts'
+import type { StateView } from '../../engine/contract.ts'
 import { table } from '../../engine/table.ts'
-import { type SoftwareRecord, type SystemRecord, softwareVersions } from '../records.ts'
-import { retiredParametersOf } from '../v1-5/records.ts'
-import { isApplied } from './correcting-versions.ts'
-import { calibrationId, calibrations, type DeviceValues, deviceParametersOf } from './records.ts'
+import { type SoftwareRecord, softwareVersions } from '../software/records.ts'
+import type { SystemRecord } from '../systems/records.ts'
+import { calibrationId, calibrations, type DeviceValues, deviceParametersOf, retiredParametersOf } from './records.ts'
 
 /** Finds the stored values that a version must not ignore. The contract, the attesters and the commands share this. */
 
@@ -12,20 +11,7 @@ import { calibrationId, calibrations, type DeviceValues, deviceParametersOf } fr
  * The version for which a first value was set ahead of its `allowedFrom`. Until then the value corrects nothing, so
  * preparing an instrument for an update does not stop its current version.
  */
-const preparedFor = table<string, [software: string, owner: string, id: string, name: string]>('prepared-values')
-
-/** Notes the first values that are meant only for a version that is not in force yet. */
-export function notePrepared(
-  { state, height }: Pick<MethodContext, 'state' | 'height'>,
-  system: SystemRecord,
-  { software, version, allowedFrom }: SoftwareRecord,
-  names: readonly string[],
-): void {
-  if (allowedFrom <= height) return
-  for (const name of names) {
-    if (!isApplied(state, software, name, height)) preparedFor.set(state, [...calibrationId(system), name], version)
-  }
-}
+export const preparedFor = table<string, [software: string, owner: string, id: string, name: string]>('prepared-values')
 
 function isDue(state: StateView, system: SystemRecord, name: string, height: Height): boolean {
   const version = preparedFor.get(state, [...calibrationId(system), name])

@@ -1,16 +1,10 @@
 import type { Digest } from '../../../protocol/types/index.ts'
 import type { Moment } from '../../engine/contract.ts'
 import { table } from '../../engine/table.ts'
-import type { ProgramRecord, TestVector } from '../files/records.ts'
-import type { SoftwareRecord, SystemRecord } from '../records.ts'
+import type { Profile, ProgramRecord, SoftwareRecord, TestVector } from '../software/records.ts'
+import type { SystemRecord } from '../systems/records.ts'
 
-/** State that 1.3.0 adds: a program's profile, and each instrument's device parameters. */
-
-/** The rules under which a program runs. A version without a profile runs as under measuring 1.2.0. */
-export type Profile = 1
-
-/** The profile of new proposals. */
-export const NEWEST_PROFILE: Profile = 1
+/** What a software version declares about devices, and each instrument's device values. */
 
 /** A parameter whose value differs between instruments of one type, and its permitted range, including both ends. */
 export type DeviceParameter = { readonly name: string; readonly minimum: number; readonly maximum: number }
@@ -21,7 +15,7 @@ export type DeviceValues = { readonly [name: string]: number }
 /** A test vector. It has `deviceValues` if its version declares device parameters. */
 export type DeviceTestVector = TestVector & { readonly deviceValues?: DeviceValues }
 
-/** A version whose algorithm is a program, with the optional fields of 1.3.0. */
+/** A version whose algorithm is a program, with its profile and device parameters. */
 export type ProfiledRecord = Omit<ProgramRecord, 'vectors'> & {
   readonly vectors: readonly DeviceTestVector[]
   readonly profile?: Profile
@@ -32,6 +26,15 @@ export const profileOf = (record: SoftwareRecord): Profile | undefined => (recor
 
 export const deviceParametersOf = (record: SoftwareRecord): readonly DeviceParameter[] =>
   (record as ProfiledRecord).deviceParameters ?? []
+
+/** A version that may retire device parameters. */
+export type RetiringRecord = SoftwareRecord & {
+  /** The device parameters whose stored values the version may ignore. Its approvals cite them. */
+  readonly retiredParameters?: readonly string[]
+}
+
+export const retiredParametersOf = (record: SoftwareRecord): readonly string[] =>
+  (record as RetiringRecord).retiredParameters ?? []
 
 /** The device values behind a result. */
 export type Calibration = {

@@ -2,8 +2,10 @@ import { assert } from '../../../base/assert.ts'
 import type { Digest } from '../../../protocol/types/index.ts'
 import type { MutableStateView, StateView } from '../../engine/contract.ts'
 import { table } from '../../engine/table.ts'
-import type { SoftwareRecord, SystemRecord } from '../records.ts'
-import { completeValuesProblem, type Problem } from './device-values.ts'
+import type { Problem } from '../arguments.ts'
+import type { SoftwareRecord } from '../software/records.ts'
+import type { SystemRecord } from '../systems/records.ts'
+import { completeValuesProblem } from './device-values.ts'
 import {
   type Calibration,
   type CalibrationRecord,

@@ -1,18 +1,79 @@
-import { assert } from '../../../base/assert.ts'
-import { resultFindings } from '../../../metrology/rules/pki/findings/results.ts'
-import { keyOf } from '../../../metrology/rules/pki/key-status.ts'
-import type { MethodContext, TaskContext } from '../../engine/contract.ts'
-import { versionProblem } from '../algorithms/evaluation.ts'
+import type { Digest } from '../../../protocol/types/index.ts'
+import type { Json, MethodContext } from '../../engine/contract.ts'
+import type { Static } from '../../engine/type.ts'
+import { fieldsIf } from '../../engine/version-table.ts'
+import { type Evaluated, type VersionProblem, versionProblem } from '../algorithms/evaluation.ts'
+import type { Problem } from '../arguments.ts'
 import { ignoredValueProblem, trackVersion } from '../calibration/correcting-versions.ts'
-import { calibrationAt, valuesAt } from '../calibration/revisions.ts'
-import { canRun } from '../files/keep.ts'
-import { type SoftwareRecord, type SystemRecord, softwareVersions } from '../records.ts'
+import { unretiredValueProblem } from '../calibration/ignored-values.ts'
+import { valuesAt } from '../calibration/revisions.ts'
+import { canRunUnder } from '../software/can-run.ts'
+import { type SoftwareRecord, softwareVersions } from '../software/records.ts'
+import { log } from '../systems/log.ts'
 import { formerOperatorProblem, instrumentOf } from '../systems/operators.ts'
-import * as before from '../v1-3/systems.ts'
-import { refusingPrograms } from './attested.ts'
-import { COUNTERS_IN_WINDOW } from './counters.ts'
-import * as signing from './measure.ts'
+import { type SystemRecord, systems } from '../systems/records.ts'
+import type { Rules } from '../versions.ts'
+import { useCounter } from './counters.ts'
+import { originOf, type Signed, type StatementOf, withQuality } from './origin.ts'
 import type { Origin } from './records.ts'
+
+/** The steps that all measuring methods share: the checks before a result is computed, and the entry in the log. */
+
+export const MEASUREMENT_EVENTS = ['measuring/measured', 'measuring/version-refused'] as const
+export const SYSTEM_REFUSALS = ['measuring/unknown-system', 'measuring/retired', 'measuring/not-operator'] as const
+
+export interface Measurement {
+  readonly system: string
+  readonly version: string
+  readonly signed?: Static<typeof Signed>
+}
+
+/** Raw data from an accepted sender, under a version that is in force. */
+export interface Attempt {
+  readonly system: SystemRecord
+  readonly used: SoftwareRecord
+  readonly origin: Origin
+}
+
+/** Raw data from an accepted sender, under a version that is not in force. */
+interface RefusedAttempt {
+  readonly system: SystemRecord
+  readonly version: string
+  readonly reason: VersionProblem
+}
+
+/**
+ * Checks the system, its operator, the instrument's signature, the version and the device values. Every measuring
+ * method calls this function, so none can bypass a check.
+ */
+export function checkAttempt(
+  ctx: MethodContext,
+  rules: Rules,
+  { system: name, version, signed }: Measurement,
+  statementOf: StatementOf,
+): Attempt | RefusedAttempt {
+  const system = systems.need(ctx, name, 'measuring/unknown-system')
+  if (system.retired !== null) return ctx.refuse('measuring/retired', system.retired.reason)
+  if (ctx.caller.organization !== system.operator)
+    return ctx.refuse('measuring/not-operator', `${system.operator} operates ${name}`)
+  const origin = originOf(ctx, rules, system, signed, statementOf)
+  const transferred = rules.blocksFormerOperators ? formerOperatorProblem(ctx.other('pki'), system) : undefined
+  if (transferred !== undefined) return ctx.refuse('measuring/not-operator', transferred)
+
+  const used = softwareVersions.get(ctx.state, [system.software, version])
+  const reason = versionProblem(used, ctx.height, (it) => canRunUnder(rules, ctx.state, it))
+  if (used === undefined || reason !== undefined) return { system, version, reason: reason ?? 'unknown' }
+
+  if (rules.guardsDeviceValues) {
+    const problem =
+      ignoredValueProblem(ctx.state, system, used, ctx.height) ?? ownValueProblem(ctx, system, used, origin)
+    if (problem !== undefined) return ctx.refuse('measuring/not-calibrated', problem)
+    trackVersion(ctx, used)
+  }
+  const unretired = rules.retiresParameters ? unretiredValueProblem(ctx.state, system, used, ctx.height) : undefined
+  if (unretired !== undefined) return ctx.refuse('measuring/not-calibrated', unretired)
+  return { system, used, origin: rules.reportsQuality ? withQuality(ctx, system, origin) : origin }
+}
 
 /**
  * Returns a problem if the operator of the system or of the instrument changed a device value. Operators may not do
@@ -36,52 +97,47 @@ function ownValueProblem(
 }
 
 /**
- * Refuses the call if it comes from a former operator, if the operator changed a device value itself, or if the chosen
- * version ignores a device value that another version applies. Otherwise returns the origin, with the findings about
- * the instrument if the raw data was signed.
+ * Logs an attempt with a version that is not in force. The transaction still succeeds, because a refusal would leave no
+ * trace in the log, and WELMEC 7.2 (extension D) requires one. The counter stays unused, so that the raw data can be
+ * submitted again.
  */
-export function examine(ctx: MethodContext, system: SystemRecord, version: string, origin: Origin): Origin {
-  const pki = ctx.other('pki')
-  const transferred = formerOperatorProblem(pki, system)
-  if (transferred !== undefined) return ctx.refuse('measuring/not-operator', transferred)
-
-  const used = softwareVersions.get(ctx.state, [system.software, version])
-  // An attempt with a version that is not in force must reach the log, so it is not refused here.
-  if (used !== undefined && versionProblem(used, ctx.height, (it) => canRun(ctx.state, it)) === undefined) {
-    const problem =
-      ignoredValueProblem(ctx.state, system, used, ctx.height) ?? ownValueProblem(ctx, system, used, origin)
-    if (problem !== undefined) return ctx.refuse('measuring/not-calibrated', problem)
-    trackVersion(ctx, used)
-  }
-
-  if (origin.signed === null) return origin
-  const instrument = instrumentOf(pki, system)
-  const key = instrument && keyOf(instrument, origin.signed.key)
-  assert(instrument !== undefined && key !== undefined, 'the key that signed belongs to the instrument')
-  return { ...origin, quality: { findings: resultFindings(instrument, key, ctx.timeMs) } }
+export function logRefusedVersion(
+  ctx: MethodContext<never, 'measuring/version-refused'>,
+  { system: { system, software }, version, reason }: RefusedAttempt,
+  inputHash: Digest,
+) {
+  const { organization, member } = ctx.caller
+  const facts = { software, version, organization, by: member, reason, inputHash }
+  const place = log(ctx, system, 'measuring/version-refused', facts)
+  return { outcome: 'refused-version' as const, entry: ctx.transaction, system, ...place, ...facts }
 }
 
-const RULES: before.ProgramRules = { counters: COUNTERS_IN_WINDOW, examine, calibrationFor: calibrationAt }
-
-export const measure: typeof signing.measure = refusingPrograms({
-  ...signing.measure,
-  refusals: [...signing.measure.refusals, 'measuring/not-calibrated'],
-  handler: (ctx, args) => signing.measureShipped(ctx as TaskContext, args, RULES),
-})
-
-export const measureSigned: typeof signing.measureSigned = refusingPrograms({
-  ...signing.measureSigned,
-  refusals: [...signing.measureSigned.refusals, 'measuring/not-calibrated'],
-  handler: (ctx, args) => signing.measureShipped(ctx as TaskContext, args, RULES),
-})
-
-export const measureCode: typeof signing.measureCode = refusingPrograms({
-  ...signing.measureCode,
-  refusals: [...signing.measureCode.refusals, 'measuring/not-calibrated'],
-  handler: (ctx, args) => signing.measureWithCode(ctx, args, RULES),
-})
-
-export const measureAttested: typeof before.measureAttested = {
-  ...before.measureAttested,
-  handler: (ctx, args) => before.recordAttested(ctx, args, RULES),
+/**
+ * Logs a result, and uses up the instrument's counter.
+ * @param more extra fields for the result and its event
+ */
+export function logResult<M extends { readonly [key: string]: Json }>(
+  ctx: MethodContext<never, 'measuring/measured'>,
+  rules: Rules,
+  { system: { system, software }, used: { version }, origin }: Attempt,
+  { finding, hash: findingHash }: Exclude<Evaluated, Problem>,
+  more: M,
+) {
+  const { organization, member } = ctx.caller
+  const { verdict, inputHash } = finding
+  const facts = { ...fieldsIf(rules.checksOrigin, origin), ...more }
+  const event = { software, version, organization, by: member, inputHash, findingHash, verdict, ...facts }
+  const place = log(ctx, system, 'measuring/measured', event)
+  if (origin.signed !== null) useCounter(ctx.state, rules, origin.signed.instrument, origin.signed.counter)
+  const producer = ctx.producer()
+  return {
+    outcome: 'measured' as const,
+    entry: ctx.transaction,
+    system,
+    ...place,
+    finding,
+    findingHash,
+    producer,
+    ...facts,
+  }
 }

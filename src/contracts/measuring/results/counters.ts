@@ -1,7 +1,8 @@
 import { assert } from '../../../base/assert.ts'
-import type { StateView } from '../../engine/contract.ts'
-import { table } from '../../engine/table.ts'
-import { type CounterRules, lastCounters } from './measure.ts'
+import type { MutableStateView, StateView } from '../../engine/contract.ts'
+import { type Refusing, table } from '../../engine/table.ts'
+import type { Rules } from '../versions.ts'
+import { lastCounters } from './records.ts'
 
 /**
  * How far a counter may lie below the highest counter that its instrument has used.
@@ -48,34 +49,49 @@ function windowOf(
 }
 
 /**
- * Accepts each counter once, in any order within the window. The number of missing results is the sum of all gaps,
- * minus the number of results that fill a gap.
+ * Refuses the call if a counter cannot be used. Otherwise returns how many counter values it skips (`gap`), and whether
+ * an earlier result skipped this one (`fillsGap`). The number of missing results is the sum of all gaps, minus the
+ * number of results that fill a gap.
  */
-export const COUNTERS_IN_WINDOW: CounterRules = {
-  place(ctx, instrument, counter) {
-    const window = windowOf(ctx.state, instrument)
-    if (window === undefined) return { gap: 0, fillsGap: false }
-    const { highest, lowest, unused } = window
-    if (counter > highest) return { gap: counter - highest - 1, fillsGap: false }
-    if (highest - counter > COUNTER_WINDOW)
-      return ctx.refuse(
-        'measuring/counter-used',
-        `${counter} is more than ${COUNTER_WINDOW} below ${highest}, the highest counter of ${instrument}`,
-      )
-    if (counter === highest || ((unused >> BigInt(highest - 1 - counter)) & 1n) === 0n)
-      return ctx.refuse('measuring/counter-used', `${instrument} has used the counter ${counter}`)
-    return counter < lowest ? { gap: lowest - counter - 1, fillsGap: false } : { gap: 0, fillsGap: true }
-  },
+export function placeCounter(
+  ctx: Refusing<'measuring/counter-used'>,
+  rules: Rules,
+  instrument: string,
+  counter: number,
+): { readonly gap: number; readonly fillsGap?: boolean } {
+  if (!rules.acceptsLateCounters) {
+    const last = lastCounters.get(ctx.state, instrument) ?? counter - 1
+    if (counter <= last)
+      return ctx.refuse('measuring/counter-used', `${instrument} has a result with the counter ${last}`)
+    return { gap: counter - last - 1 }
+  }
+  const window = windowOf(ctx.state, instrument)
+  if (window === undefined) return { gap: 0, fillsGap: false }
+  const { highest, lowest, unused } = window
+  if (counter > highest) return { gap: counter - highest - 1, fillsGap: false }
+  if (highest - counter > COUNTER_WINDOW)
+    return ctx.refuse(
+      'measuring/counter-used',
+      `${counter} is more than ${COUNTER_WINDOW} below ${highest}, the highest counter of ${instrument}`,
+    )
+  if (counter === highest || ((unused >> BigInt(highest - 1 - counter)) & 1n) === 0n)
+    return ctx.refuse('measuring/counter-used', `${instrument} has used the counter ${counter}`)
+  return counter < lowest ? { gap: lowest - counter - 1, fillsGap: false } : { gap: 0, fillsGap: true }
+}
 
-  use(ctx, instrument, counter) {
-    const first = { highest: counter, lowest: counter, unused: lowBits(counter) }
-    const { highest, lowest, unused } = windowOf(ctx.state, instrument) ?? first
-    const steps = counter - highest
-    let left = unused
-    if (steps > 0) left = shifted(unused, steps) | lowBits(steps - 1)
-    if (steps < 0) left = unused & ~(1n << BigInt(-steps - 1))
-    const window = { highest: Math.max(highest, counter), lowest: Math.min(lowest, counter), unused: left.toString(16) }
-    lastCounters.set(ctx.state, instrument, window.highest)
-    windows.set(ctx.state, instrument, window)
-  },
+/** Marks a counter as used. */
+export function useCounter(state: MutableStateView, rules: Rules, instrument: string, counter: number): void {
+  if (!rules.acceptsLateCounters) {
+    lastCounters.set(state, instrument, counter)
+    return
+  }
+  const first = { highest: counter, lowest: counter, unused: lowBits(counter) }
+  const { highest, lowest, unused } = windowOf(state, instrument) ?? first
+  const steps = counter - highest
+  let left = unused
+  if (steps > 0) left = shifted(unused, steps) | lowBits(steps - 1)
+  if (steps < 0) left = unused & ~(1n << BigInt(-steps - 1))
+  const window = { highest: Math.max(highest, counter), lowest: Math.min(lowest, counter), unused: left.toString(16) }
+  lastCounters.set(state, instrument, window.highest)
+  windows.set(state, instrument, window)
 }

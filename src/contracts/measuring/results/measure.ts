@@ -1,223 +1,137 @@
-import { checkText } from '../../../metrology/rules/pki/signed-record.ts'
-import { rawDataStatement, type SignedRawData } from '../../../metrology/rules/raw-data-statement.ts'
+import { rawDataStatement } from '../../../metrology/rules/raw-data-statement.ts'
 import { codeText } from '../../code/store.ts'
 import type { Call } from '../../engine/call.ts'
-import { defineMethod, type MethodContext, type TaskContext } from '../../engine/contract.ts'
-import { table } from '../../engine/table.ts'
-import { object, type Static, Type } from '../../engine/type.ts'
-import { Counter, Instrument, instruments, isParty, measuringKey, SIGNATURE_COST, Signature } from '../../pki/model.ts'
-import { type Evaluated, evaluateMeasurement, evaluating } from '../algorithms/evaluation.ts'
-import { evaluateCode, parseObject } from '../algorithms/run-code.ts'
-import { isCode, type SoftwareRecord, type SystemRecord } from '../records.ts'
-import { Inputs } from '../schemas.ts'
-import { Version } from '../software/propose.ts'
-import * as before from '../systems/register.ts'
-import { canRun } from '../v1-1/software.ts'
-import type { Origin } from './records.ts'
+import { type Ahead, defineMethod, type StateView, type TaskContext } from '../../engine/contract.ts'
+import type { Refusing } from '../../engine/table.ts'
+import { object, Type } from '../../engine/type.ts'
+import { when } from '../../engine/version-table.ts'
+import { SIGNATURE_COST } from '../../pki/model.ts'
+import { evaluateMeasurement, evaluating, inputHash } from '../algorithms/evaluation.ts'
+import { evaluateCode } from '../algorithms/run-code.ts'
+import { INPUTS_LENGTH_MAX, parseObject, System, Version } from '../arguments.ts'
+import { Inputs, type InputsOf } from '../schemas.ts'
+import { isCode, isProgram, type SoftwareRecord, softwareVersions } from '../software/records.ts'
+import { measuringKeys, systems } from '../systems/records.ts'
+import type { Rules } from '../versions.ts'
+import {
+  checkAttempt,
+  logRefusedVersion,
+  logResult,
+  MEASUREMENT_EVENTS,
+  type Measurement,
+  SYSTEM_REFUSALS,
+} from './attempt.ts'
+import { SIGNATURE_REFUSALS, Signed } from './origin.ts'
 
-/**
- * Maximum length of the raw data for a custom algorithm, as JSON.
- * @limit characters. Beyond the limit: `runtime/invalid-arguments`
- */
-export const INPUTS_LENGTH_MAX = 40_000
+/** Measurements whose result every replica computes as part of the block. */
+
 /** The cost of `measureCode`, which covers the algorithm's fuel and one signature check. */
 const CODE_COST = 1_000
 
-/**
- * The highest counter that produced a result, by instrument. It is not tracked per system or key, so switching to
- * another system or key does not allow a counter to be reused.
- */
-export const lastCounters = table<number>('counters')
+const REFUSALS = [...SYSTEM_REFUSALS, 'measuring/bad-input'] as const
 
-/** Decides which of an instrument's counters can still produce a result. */
-export interface CounterRules {
-  /**
-   * Refuses the call if the counter cannot be used. Otherwise returns how many counter values it skips (`gap`), and
-   * whether an earlier result skipped this one (`fillsGap`).
-   */
-  place(ctx: MethodContext, instrument: string, counter: number): { readonly gap: number; readonly fillsGap?: boolean }
-  use(ctx: MethodContext, instrument: string, counter: number): void
+type BuiltInMeasurement = Measurement & { readonly inputs: InputsOf }
+
+/** Returns the version that a measurement names, or `undefined` if there is no such system or version. */
+function versionOf(state: StateView, { system, version }: Measurement): SoftwareRecord | undefined {
+  const software = systems.get(state, system)?.software
+  return software === undefined ? undefined : softwareVersions.get(state, [software, version])
 }
 
-const RISING_COUNTERS: CounterRules = {
-  place(ctx, instrument, counter) {
-    const last = lastCounters.get(ctx.state, instrument) ?? counter - 1
-    if (counter <= last)
-      return ctx.refuse('measuring/counter-used', `${instrument} has a result with the counter ${last}`)
-    return { gap: counter - last - 1 }
+/** Refuses a program before anything else is checked, even one that is not in force. */
+function refuseProgram(ctx: Refusing<'measuring/other-method'>, args: Measurement): void {
+  const used = versionOf(ctx.state, args)
+  if (used !== undefined && isProgram(used))
+    ctx.refuse('measuring/other-method', `${args.version} is a program, so it needs measureAttested`)
+}
+
+const ahead: Ahead<BuiltInMeasurement> = {
+  task: evaluateMeasurement,
+  keys: ({ system }) => [measuringKeys.system(system)],
+  input({ state }, args) {
+    const used = versionOf(state, args)
+    return used && evaluating(used)
   },
-  use: (ctx, instrument, counter) => lastCounters.set(ctx.state, instrument, counter),
 }
 
-export const register = defineMethod({
-  summary:
-    'Registers a measuring system with its software, its operator, and the instrument that must sign its raw data.',
-  args: object({ ...before.REGISTRATION, instrument: Type.Optional(Instrument) }),
-  roles: before.register.roles,
-  signed: true,
-  events: ['measuring/registered'],
-  refusals: [...before.REGISTER_REFUSALS, 'measuring/unknown-instrument', 'measuring/foreign-instrument'],
-  handler(ctx, { instrument, ...args }) {
-    const named: Pick<SystemRecord, 'instrument'> = instrument === undefined ? {} : { instrument }
-    if (instrument !== undefined) {
-      const record = instruments.get(ctx.other('pki'), instrument)
-      if (record === undefined) return ctx.refuse('measuring/unknown-instrument', `${instrument} is not registered`)
-      if (!isParty(record, ctx.caller.organization))
-        return ctx.refuse(
-          'measuring/foreign-instrument',
-          `${record.organization} made it and ${record.operator} operates it`,
-        )
-    }
-    return { ...before.addSystem(ctx, args, named) }
-  },
-})
-
-export const Signed = object({ counter: Counter, signature: Signature })
-const MEASUREMENT = { system: before.System, version: Version }
-const EVENTS = ['measuring/measured', 'measuring/version-refused'] as const
-const REFUSALS = [...before.MEASURE_REFUSALS, 'measuring/other-method'] as const
-const SIGNATURE_REFUSALS = [
-  'measuring/no-instrument',
-  'measuring/key-not-valid',
-  'measuring/bad-signature',
-  'measuring/counter-used',
-] as const
-
-interface Measurement {
-  readonly system: string
-  readonly version: string
-  readonly inputs: object
-  readonly signed?: Static<typeof Signed>
+function measureBuiltIn(ctx: TaskContext, rules: Rules, args: BuiltInMeasurement) {
+  const { inputs } = args
+  if (rules.runsPrograms) refuseProgram(ctx, args)
+  const attempt = checkAttempt(ctx, rules, args, (about) => rawDataStatement({ ...about, inputs }))
+  if ('reason' in attempt) return logRefusedVersion(ctx, attempt, inputHash(ctx.crypto, inputs))
+  const { used } = attempt
+  if (isCode(used)) return ctx.refuse('measuring/other-method', `${used.version} is code, so it needs measureCode`)
+  const evaluated = ctx.run(evaluateMeasurement, evaluating(used))
+  if ('problem' in evaluated) return ctx.refuse('measuring/bad-input', evaluated.problem)
+  return { ...logResult(ctx, rules, attempt, evaluated, {}) }
 }
 
-export type StatementOf = (about: Omit<SignedRawData, 'inputs'>) => string
-
-/**
- * Returns the origin of raw data. If the system has an instrument, refuses data that the instrument did not sign, or
- * whose counter cannot be used.
- */
-export function originOf(
-  ctx: MethodContext,
-  { system, instrument }: SystemRecord,
-  signed: Measurement['signed'],
-  statementOf: StatementOf,
-  counters = RISING_COUNTERS,
-): Origin {
-  if (instrument === undefined) {
-    if (signed !== undefined) return ctx.refuse('measuring/no-instrument', `${system} names no instrument`)
-    return { origin: 'operator', signed: null }
-  }
-  if (signed === undefined) return ctx.refuse('measuring/unsigned', `${instrument} must sign the raw data of ${system}`)
-  const found = measuringKey(ctx.other('pki'), instrument, ctx.timeMs)
-  if (found?.status !== 'active')
-    return ctx.refuse(
-      'measuring/key-not-valid',
-      `the measuring key of ${instrument} has the status ${found?.status ?? 'unknown'}`,
-    )
-  const { counter, signature } = signed
-  const key = found.key.number
-  const statement = statementOf({ network: ctx.network, instrument, system, counter })
-  if (checkText(ctx.crypto, found.key, statement, signature) !== 'good')
-    return ctx.refuse('measuring/bad-signature', `key ${key} of ${instrument} did not sign these raw data`)
-  return { origin: 'instrument', signed: { instrument, key, counter, ...counters.place(ctx, instrument, counter) } }
-}
-
-/**
- * Marks the counter as used. Call this only if the measurement produced a result, so that raw data from an attempt with
- * a disallowed version can be submitted again.
- */
-export function useCounter(ctx: MethodContext, { signed }: Origin, counters = RISING_COUNTERS): void {
-  if (signed !== null) counters.use(ctx, signed.instrument, signed.counter)
-}
-
-/** The rules for a measurement that differ between versions of the contract. */
-export interface MeasurementRules {
-  readonly counters: CounterRules
-  /** Runs additional checks after the signature is verified, and returns the origin to record. */
-  examine?(ctx: MethodContext, system: SystemRecord, version: string, origin: Origin): Origin
-}
-
-const FIRST_RULES: MeasurementRules = { counters: RISING_COUNTERS }
-
-/**
- * Checks the origin of the raw data, and then computes and logs the result. Every measuring method of this version
- * calls this function, so none can bypass the check of the instrument's signature.
- */
-function measureWith(
-  ctx: MethodContext,
-  args: Measurement,
-  { counters, examine }: MeasurementRules,
-  compute: (used: SoftwareRecord) => Evaluated,
-) {
-  const record = before.operatedSystem(ctx, args.system)
-  const statementOf: StatementOf = (about) => rawDataStatement({ ...about, inputs: args.inputs })
-  const stated = originOf(ctx, record, args.signed, statementOf, counters)
-  const origin = examine?.(ctx, record, args.version, stated) ?? stated
-  const result = before.logMeasurement(
-    ctx,
-    record,
-    args,
-    { canRun: (used) => canRun(ctx.state, used), compute },
-    origin,
-  )
-  if (result.outcome === 'measured') useCounter(ctx, origin, counters)
-  return { ...result }
-}
-
-export function measureShipped(ctx: TaskContext, args: Measurement, rules = FIRST_RULES) {
-  return measureWith(ctx, args, rules, (used) => {
-    if (isCode(used)) return ctx.refuse('measuring/other-method', `${used.version} is code, so it needs measureCode`)
-    return ctx.run(evaluateMeasurement, evaluating(used))
+export const measure = (rules: Rules) =>
+  defineMethod({
+    summary: "Computes a result from a measuring system's raw data, using one version of its software.",
+    args: object({ system: System, version: Version, inputs: Inputs }),
+    roles: 'any',
+    ahead,
+    events: MEASUREMENT_EVENTS,
+    refusals: [
+      ...REFUSALS,
+      ...when(rules.runsCode, 'measuring/other-method'),
+      ...when(rules.checksOrigin, 'measuring/unsigned'),
+      ...when(rules.guardsDeviceValues, 'measuring/not-calibrated'),
+    ],
+    handler: (ctx, args) => measureBuiltIn(ctx, rules, args),
   })
-}
 
-export function measureWithCode(
-  ctx: MethodContext,
-  args: Omit<Measurement, 'inputs'> & { readonly inputs: string },
-  rules = FIRST_RULES,
-) {
-  const inputs = parseObject(args.inputs, 'the raw data')
-  if ('problem' in inputs) return ctx.refuse('measuring/bad-input', inputs.problem)
-  return measureWith(ctx, { ...args, inputs: inputs.value }, rules, (used) => {
-    if (!isCode(used))
-      return ctx.refuse('measuring/other-method', `${used.version} is no code, so it needs measure or measureSigned`)
-    const text = (): string => codeText(ctx.state, used.codeHash) as string
-    return evaluateCode(ctx.crypto, used, inputs.value, text, (fuel) => (ctx as unknown as Call).noteFuel(fuel))
+export const measureSigned = (rules: Rules) =>
+  defineMethod({
+    summary: "Computes a result with a built-in algorithm, from raw data signed by the system's instrument.",
+    args: object({ system: System, version: Version, inputs: Inputs, signed: Signed }),
+    roles: 'any',
+    cost: SIGNATURE_COST + 1,
+    ahead,
+    events: MEASUREMENT_EVENTS,
+    refusals: [
+      ...REFUSALS,
+      'measuring/other-method',
+      ...SIGNATURE_REFUSALS,
+      ...when(rules.guardsDeviceValues, 'measuring/not-calibrated'),
+    ],
+    handler: (ctx, args) => measureBuiltIn(ctx, rules, args),
   })
-}
 
-export const measure = defineMethod({
-  summary: before.measure.summary,
-  args: before.measure.args,
-  roles: 'any',
-  ahead: before.aheadOfMeasure,
-  events: EVENTS,
-  refusals: [...REFUSALS, 'measuring/unsigned'],
-  handler: (ctx, args) => measureShipped(ctx, args),
-})
-
-export const measureSigned = defineMethod({
-  summary: "Computes a result with a built-in algorithm, from raw data signed by the system's instrument.",
-  args: object({ ...MEASUREMENT, inputs: Inputs, signed: Signed }),
-  roles: 'any',
-  cost: SIGNATURE_COST + 1,
-  ahead: before.aheadOfMeasure,
-  events: EVENTS,
-  refusals: [...REFUSALS, ...SIGNATURE_REFUSALS],
-  handler: (ctx, args) => measureShipped(ctx, args),
-})
-
-export const measureCode = defineMethod({
-  summary: 'Computes a result with a custom algorithm. The raw data is a JSON object, encoded as a string.',
-  args: object({
-    ...MEASUREMENT,
-    inputs: Type.String({ maxLength: INPUTS_LENGTH_MAX }),
-    signed: Type.Optional(Signed),
-  }),
-  roles: 'any',
-  cost: CODE_COST,
-  runsCode: true,
-  events: EVENTS,
-  refusals: [...REFUSALS, 'measuring/unsigned', ...SIGNATURE_REFUSALS],
-  handler: (ctx, args) => measureWithCode(ctx, args),
-})
+export const measureCode = (rules: Rules) =>
+  defineMethod({
+    summary: 'Computes a result with a custom algorithm. The raw data is a JSON object, encoded as a string.',
+    args: object({
+      system: System,
+      version: Version,
+      inputs: Type.String({ maxLength: INPUTS_LENGTH_MAX }),
+      signed: Type.Optional(Signed),
+    }),
+    roles: 'any',
+    cost: CODE_COST,
+    runsCode: true,
+    events: MEASUREMENT_EVENTS,
+    refusals: [
+      ...REFUSALS,
+      'measuring/other-method',
+      'measuring/unsigned',
+      ...SIGNATURE_REFUSALS,
+      ...when(rules.guardsDeviceValues, 'measuring/not-calibrated'),
+    ],
+    handler(ctx, args) {
+      if (rules.runsPrograms) refuseProgram(ctx, args)
+      const parsed = parseObject(args.inputs, 'the raw data')
+      if ('problem' in parsed) return ctx.refuse('measuring/bad-input', parsed.problem)
+      const inputs = parsed.value
+      const attempt = checkAttempt(ctx, rules, args, (about) => rawDataStatement({ ...about, inputs }))
+      if ('reason' in attempt) return logRefusedVersion(ctx, attempt, inputHash(ctx.crypto, inputs))
+      const { used } = attempt
+      if (!isCode(used))
+        return ctx.refuse('measuring/other-method', `${used.version} is no code, so it needs measure or measureSigned`)
+      const text = (): string => codeText(ctx.state, used.codeHash) as string
+      const evaluated = evaluateCode(ctx.crypto, used, inputs, text, (fuel) => (ctx as unknown as Call).noteFuel(fuel))
+      if ('problem' in evaluated) return ctx.refuse('measuring/bad-input', evaluated.problem)
+      return { ...logResult(ctx, rules, attempt, evaluated, {}) }
+    },
+  })

@@ -1,4 +1,6 @@
 import type { ResultFinding } from '../../../metrology/rules/pki/findings/results.ts'
+import type { ReplicaId, ViewId } from '../../../protocol/types/index.ts'
+import { table } from '../../engine/table.ts'
 
 /**
  * Who is responsible for a result's raw data. Results from `measuring` 1.0.0 lack these fields, and come from the
@@ -24,3 +26,23 @@ export type Origin = {
    */
   readonly quality?: { readonly findings: readonly ResultFinding[] }
 }
+
+/**
+ * The voters that attested a result. A result without an attestation was computed by all replicas as part of its block.
+ */
+export type Attestation = {
+  readonly view: ViewId
+  /** The voters that signed the result, sorted by replica id. */
+  readonly attesters: readonly { readonly replica: ReplicaId; readonly organization: string }[]
+  /**
+   * Whether at least one attester belongs to neither the operator nor the manufacturer. Absent before `measuring`
+   * 1.3.0.
+   */
+  readonly independent?: boolean
+}
+
+/**
+ * The highest counter that produced a result, by instrument. It is not tracked per system or key, so switching to
+ * another system or key does not allow a counter to be reused.
+ */
+export const lastCounters = table<number>('counters')

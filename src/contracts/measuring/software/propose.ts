@@ -1,212 +1,170 @@
-import { Hash, HeightArgument, Name } from '../../engine/argument-types.ts'
-import { defineMethod, type Json, type MethodContext, type MutableStateView } from '../../engine/contract.ts'
-import { parametersHash } from '../../engine/settings.ts'
-import { object, type Static, Type } from '../../engine/type.ts'
+import { codeFiles } from '../../code/store.ts'
+import { Hash, Name } from '../../engine/argument-types.ts'
+import { defineMethod } from '../../engine/contract.ts'
+import type { Refusing } from '../../engine/table.ts'
+import { object, Type } from '../../engine/type.ts'
+import { fieldsIf } from '../../engine/version-table.ts'
 import { ALGORITHMS } from '../algorithms/built-in.ts'
-import { APPROVALS_MAX, makers, type SoftwareRecord, softwareVersions } from '../records.ts'
+import { ProgramResult, Result } from '../algorithms/output.ts'
+import {
+  DeviceParameters,
+  ParametersText,
+  parseParameters,
+  RetiredParameters,
+  VECTORS_MAX,
+  Version,
+} from '../arguments.ts'
+import { trackVersion } from '../calibration/correcting-versions.ts'
+import { completeValuesProblem, declarationProblem } from '../calibration/device-values.ts'
+import type { DeviceParameter, DeviceTestVector, DeviceValues, ProfiledRecord } from '../calibration/records.ts'
+import { holdFiles } from '../files/drafts.ts'
+import { KEEP_REFUSALS, keepCode, keepProgram, needComplete } from '../files/keep.ts'
 import { Parameters } from '../schemas.ts'
+import type { Rules } from '../versions.ts'
+import { addVersion, PROPOSAL_REFUSALS, proposalResult, retireParameters, TERMS } from './add-version.ts'
+import {
+  CODE_PREFIX,
+  NEWEST_PROFILE,
+  PROGRAM_PREFIX,
+  type ProgramRecord,
+  softwareVersions,
+  type TestVector,
+} from './records.ts'
 
-/**
- * A software version. Its numbers imply no order: only a proposal's `supersedes` argument says which version follows
- * which.
- */
-export const Version = Type.String({ minLength: 5, maxLength: 14, pattern: '^\\d{1,4}\\.\\d{1,4}\\.\\d{1,4}$' })
-const Reason = Type.String({ minLength: 1, maxLength: 256 })
+/** Proposals, one method for each kind of algorithm. */
 
-/** Marks the replaced version as superseded, from the first height at which the newly approved version can be used. */
-function supersede(
-  state: MutableStateView,
-  { software, version, supersedes, allowedFrom }: SoftwareRecord,
-  height: number,
-): void {
-  if (supersedes === null) return
-  const old = softwareVersions.get(state, [software, supersedes])
-  if (old === undefined) return
-  const fromHeight = Math.max(allowedFrom, height)
-  softwareVersions.set(state, [software, supersedes], { ...old, supersededBy: { version, fromHeight } })
-}
+const RETIRING = 'It may ignore stored values only of its `retiredParameters`.'
+const EVENTS = ['measuring/proposed', 'measuring/approved'] as const
 
-/**
- * The arguments that all proposal methods share: the certificate, the first allowed height and the replaced version.
- */
-export const TERMS = {
-  certificate: Type.String({ minLength: 1, maxLength: 128 }),
-  certificateHash: Type.Optional(Hash),
-  allowedFrom: Type.Optional(HeightArgument),
-  supersedes: Type.Optional(Version),
-}
-const Proposal = object({
+const BuiltInProposal = object({
   software: Name,
   version: Version,
   algorithm: Name,
   codeHash: Hash,
   parameters: Parameters,
   ...TERMS,
+  retiredParameters: Type.Optional(RetiredParameters),
 })
 
-export const PROPOSAL_REFUSALS = [
-  'measuring/version-exists',
-  'measuring/not-maker',
-  'measuring/unknown-version',
-  'measuring/already-superseded',
-] as const
-
-/** Records a proposed version. The caller must already have validated its algorithm and parameters. */
-export function addVersion(
-  ctx: MethodContext<(typeof PROPOSAL_REFUSALS)[number], 'measuring/proposed' | 'measuring/approved'>,
-  args: Static<typeof Proposal>,
-) {
-  const { software, version, algorithm, codeHash, parameters, certificate, supersedes } = args
-  const { organization } = ctx.caller
-  const maker = makers.get(ctx.state, software)
-  if (maker !== undefined && maker !== organization) {
-    return ctx.refuse('measuring/not-maker', `${maker} proposed the first version of ${software}`)
-  }
-  softwareVersions.needFree(ctx, [software, version], 'measuring/version-exists')
-  if (supersedes !== undefined) {
-    const old = softwareVersions.need(ctx, [software, supersedes], 'measuring/unknown-version')
-    if (old.supersededBy !== null) {
-      return ctx.refuse('measuring/already-superseded', `${old.supersededBy.version} supersedes ${supersedes}`)
-    }
-  }
-  const now = { height: ctx.height, timeMs: ctx.timeMs }
-  const record: SoftwareRecord = {
-    software,
-    version,
-    algorithm,
-    codeHash,
-    parameters,
-    parametersHash: parametersHash(ctx.crypto, parameters as Json),
-    certificate,
-    certificateHash: args.certificateHash ?? null,
-    organization,
-    allowedFrom: args.allowedFrom ?? 0,
-    supersedes: supersedes ?? null,
-    proposed: now,
-    approvals: [],
-    approved: ctx.parameters.endorsements <= 0 ? now : null,
-    supersededBy: null,
-    withdrawn: null,
-  }
-  softwareVersions.set(ctx.state, [software, version], record)
-  if (maker === undefined) makers.set(ctx.state, software, organization)
-  const { parametersHash: hash } = record
-  ctx.emit('measuring/proposed', {
-    software,
-    version,
-    algorithm,
-    codeHash,
-    parametersHash: hash,
-    certificate,
-    organization,
+export const propose = (rules: Rules) =>
+  defineMethod({
+    summary: `Proposes a version of legally relevant software: a built-in algorithm and its parameters. ${RETIRING}`,
+    args: BuiltInProposal,
+    roles: ['manufacturer'],
+    signed: true,
+    events: EVENTS,
+    refusals: ['measuring/unknown-algorithm', 'measuring/other-code', 'measuring/bad-parameters', ...PROPOSAL_REFUSALS],
+    handler(ctx, args) {
+      const { algorithm, codeHash, parameters } = args
+      const shipped = ALGORITHMS.get(algorithm)
+      if (shipped === undefined) {
+        return ctx.refuse('measuring/unknown-algorithm', `expected one of ${[...ALGORITHMS.keys()].join(', ')}`)
+      }
+      if (shipped.codeHash !== codeHash) {
+        return ctx.refuse('measuring/other-code', `the code of ${algorithm} has the hash ${shipped.codeHash}`)
+      }
+      const problem = shipped.parametersProblem(parameters)
+      if (problem !== undefined) return ctx.refuse('measuring/bad-parameters', problem)
+      const record = addVersion(ctx, args)
+      retireParameters(ctx, record, args.retiredParameters)
+      return proposalResult(ctx, rules, record, args.retiredParameters)
+    },
   })
-  if (record.approved !== null) {
-    ctx.emit('measuring/approved', { software, version, codeHash, parametersHash: hash })
-    supersede(ctx.state, record, ctx.height)
-  }
-  return {
-    software,
-    version,
-    parametersHash: hash,
-    status: record.approved === null ? ('proposed' as const) : ('approved' as const),
-    approvalsNeeded: ctx.parameters.endorsements,
-  }
+
+const CodeProposal = object({
+  software: Name,
+  version: Version,
+  codeHash: Hash,
+  parameters: ParametersText,
+  ...TERMS,
+  retiredParameters: Type.Optional(RetiredParameters),
+})
+
+export const proposeCode = (rules: Rules) =>
+  defineMethod({
+    summary: `Proposes a version whose algorithm is an uploaded code file. Its parameters are a JSON object, encoded as a string. ${RETIRING}`,
+    args: CodeProposal,
+    roles: ['manufacturer'],
+    signed: true,
+    cost: 10,
+    events: EVENTS,
+    refusals: [...KEEP_REFUSALS, 'measuring/bad-parameters', ...PROPOSAL_REFUSALS],
+    handler(ctx, args) {
+      const { name } = codeFiles.need(ctx, args.codeHash, 'measuring/unknown-code')
+      const parameters = parseParameters(ctx, args.parameters, 'the parameters')
+      const record = addVersion(ctx, { ...args, algorithm: CODE_PREFIX + name, parameters })
+      keepCode(ctx, record)
+      retireParameters(ctx, record, args.retiredParameters)
+      return proposalResult(ctx, rules, record, args.retiredParameters)
+    },
+  })
+
+const testVector = (rules: Rules) => {
+  const fields = { rawData: Hash, result: rules.hasProfiles ? ProgramResult : Result }
+  return object({ ...fields, ...fieldsIf(rules.appliesDeviceValues, { deviceValues: Type.Optional(ParametersText) }) })
 }
 
-export const propose = defineMethod({
-  summary: 'Proposes a version of legally relevant software: a built-in algorithm and its parameters.',
-  args: Proposal,
-  roles: ['manufacturer'],
-  signed: true,
-  events: ['measuring/proposed', 'measuring/approved'],
-  refusals: ['measuring/unknown-algorithm', 'measuring/other-code', 'measuring/bad-parameters', ...PROPOSAL_REFUSALS],
-  handler(ctx, args) {
-    const { algorithm, codeHash, parameters } = args
-    const shipped = ALGORITHMS.get(algorithm)
-    if (shipped === undefined) {
-      return ctx.refuse('measuring/unknown-algorithm', `expected one of ${[...ALGORITHMS.keys()].join(', ')}`)
-    }
-    if (shipped.codeHash !== codeHash) {
-      return ctx.refuse('measuring/other-code', `the code of ${algorithm} has the hash ${shipped.codeHash}`)
-    }
-    const problem = shipped.parametersProblem(parameters)
-    if (problem !== undefined) return ctx.refuse('measuring/bad-parameters', problem)
-    return addVersion(ctx, args)
-  },
-})
+export const proposeProgram = (rules: Rules) =>
+  defineMethod({
+    summary: `Proposes a version whose algorithm is an uploaded program, with its profile, device parameters, test vectors and the hash of its source archive. ${RETIRING}`,
+    args: object({
+      software: Name,
+      version: Version,
+      codeHash: Hash,
+      parameters: ParametersText,
+      sourceHash: Hash,
+      vectors: Type.Array(testVector(rules), { minItems: 1, maxItems: VECTORS_MAX }),
+      ...TERMS,
+      profile: Type.Optional(Type.Literal(NEWEST_PROFILE)),
+      deviceParameters: Type.Optional(DeviceParameters),
+      retiredParameters: Type.Optional(RetiredParameters),
+    }),
+    roles: ['manufacturer'],
+    signed: true,
+    cost: rules.hasProfiles ? 100 : 10,
+    events: EVENTS,
+    refusals: [...KEEP_REFUSALS, 'measuring/bad-file', 'measuring/bad-parameters', ...PROPOSAL_REFUSALS],
+    handler(ctx, args) {
+      const { software, version, codeHash, sourceHash, vectors, profile, deviceParameters = [] } = args
+      const { kind } = needComplete(ctx, ctx.caller.organization, codeHash)
+      if (kind === null)
+        return ctx.refuse('measuring/bad-file', `${codeHash} is neither WebAssembly nor a built algorithm`)
+      const parameters = parseParameters(ctx, args.parameters, 'the parameters')
+      const added = addVersion(ctx, { ...args, algorithm: PROGRAM_PREFIX + kind, parameters })
+      // This write is replaced below, but it makes an oversized proposal fail before any of the following refusals.
+      const program: ProgramRecord = { ...added, sourceHash, vectors }
+      softwareVersions.set(ctx.state, [software, version], program)
+      keepProgram(ctx, program)
 
-export const approve = defineMethod({
-  summary: "Approves a version on behalf of the caller's organization, citing the hashes it examined.",
-  args: object({ software: Name, version: Version, codeHash: Hash, parametersHash: Hash }),
-  roles: ['notified-body', 'nmi'],
-  signed: true,
-  events: ['measuring/vote', 'measuring/approved'],
-  refusals: [
-    'measuring/unknown-version',
-    'measuring/withdrawn',
-    'measuring/already-approved',
-    'measuring/own-proposal',
-    'measuring/other-code',
-    'measuring/other-parameters',
-    'measuring/already-superseded',
-  ],
-  handler(ctx, { software, version, codeHash, parametersHash: hash }) {
-    const { organization } = ctx.caller
-    const record = softwareVersions.need(ctx, [software, version], 'measuring/unknown-version')
-    if (record.withdrawn !== null) return ctx.refuse('measuring/withdrawn', record.withdrawn.reason)
-    const voted = record.approvals.some((approval) => approval.organization === organization)
-    if (record.approved !== null || voted || record.approvals.length >= APPROVALS_MAX) {
-      return ctx.refuse('measuring/already-approved', `${software} ${version} has ${record.approvals.length} approvals`)
-    }
-    if (record.organization === organization) {
-      return ctx.refuse('measuring/own-proposal', `${organization} proposed ${software} ${version}`)
-    }
-    if (record.codeHash !== codeHash) {
-      return ctx.refuse('measuring/other-code', `the code of ${software} ${version} has the hash ${record.codeHash}`)
-    }
-    if (record.parametersHash !== hash) {
-      return ctx.refuse(
-        'measuring/other-parameters',
-        `the parameters of ${software} ${version} have the hash ${record.parametersHash}`,
-      )
-    }
-    const old = record.supersedes === null ? undefined : softwareVersions.get(ctx.state, [software, record.supersedes])
-    if (old !== undefined && old.supersededBy !== null) {
-      return ctx.refuse('measuring/already-superseded', `${old.supersededBy.version} supersedes ${old.version}`)
-    }
-    const now = { height: ctx.height, timeMs: ctx.timeMs }
-    const approvals = [...record.approvals, { organization, ...now }]
-    const approved = approvals.length >= ctx.parameters.endorsements ? now : null
-    softwareVersions.set(ctx.state, [software, version], { ...record, approvals, approved })
-    ctx.emit('measuring/vote', { software, version, organization, by: ctx.caller.member })
-    if (approved !== null) {
-      ctx.emit('measuring/approved', { software, version, codeHash, parametersHash: hash })
-      supersede(ctx.state, record, ctx.height)
-    }
-    return {
-      software,
-      version,
-      status: approved === null ? 'proposed' : 'approved',
-      approvals: approvals.length,
-      approvalsNeeded: ctx.parameters.endorsements,
-    }
-  },
-})
+      const problem = declarationProblem(deviceParameters, parameters)
+      if (problem !== undefined) return ctx.refuse('measuring/bad-parameters', problem)
+      const record: ProfiledRecord = {
+        ...program,
+        vectors: vectors.map((vector) => parseVector(ctx, deviceParameters, vector)),
+        ...(profile === undefined ? {} : { profile }),
+        ...(deviceParameters.length === 0 ? {} : { deviceParameters }),
+      }
+      softwareVersions.set(ctx.state, [software, version], record)
+      if (rules.holdsPendingFiles) holdFiles(ctx, record)
+      if (rules.guardsDeviceValues) trackVersion(ctx, record)
+      retireParameters(ctx, record, args.retiredParameters)
+      return {
+        ...proposalResult(ctx, rules, record, args.retiredParameters),
+        sourceHash,
+        ...fieldsIf(rules.hasProfiles, { profile: profile ?? null }),
+        ...fieldsIf(rules.appliesDeviceValues, { deviceParameters }),
+      }
+    },
+  })
 
-export const withdraw = defineMethod({
-  summary: 'Withdraws a version. It cannot be used for new measurements, but its results stay reproducible.',
-  args: object({ software: Name, version: Version, reason: Reason }),
-  roles: ['notified-body', 'nmi'],
-  signed: true,
-  events: ['measuring/withdrawn'],
-  refusals: ['measuring/unknown-version', 'measuring/withdrawn'],
-  handler(ctx, { software, version, reason }) {
-    const { organization } = ctx.caller
-    const record = softwareVersions.need(ctx, [software, version], 'measuring/unknown-version')
-    if (record.withdrawn !== null) return ctx.refuse('measuring/withdrawn', record.withdrawn.reason)
-    const withdrawn = { organization, reason, height: ctx.height, timeMs: ctx.timeMs }
-    softwareVersions.set(ctx.state, [software, version], { ...record, withdrawn })
-    ctx.emit('measuring/withdrawn', { software, version, organization, reason, by: ctx.caller.member })
-    return { software, version, status: 'withdrawn' }
-  },
-})
+/** Parses a test vector's device values. Refuses the call unless each declared parameter has a valid one. */
+function parseVector(
+  ctx: Refusing<'measuring/bad-parameters'>,
+  declared: readonly DeviceParameter[],
+  { deviceValues = '{}', ...vector }: TestVector & { readonly deviceValues?: string },
+): DeviceTestVector {
+  const values = parseParameters(ctx, deviceValues, 'the device values of a test vector')
+  const problem = completeValuesProblem(declared, values)
+  if (problem !== undefined) return ctx.refuse('measuring/bad-parameters', `in a test vector, ${problem}`)
+  return declared.length === 0 ? vector : { ...vector, deviceValues: values as DeviceValues }
+}

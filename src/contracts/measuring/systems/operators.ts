@@ -2,7 +2,7 @@ import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.t
 import { operatesSince } from '../../../metrology/rules/pki/legal-life.ts'
 import type { StateView } from '../../engine/contract.ts'
 import { instruments } from '../../pki/model.ts'
-import type { SystemRecord } from '../records.ts'
+import type { SystemRecord } from './records.ts'
 
 /** Compares a system's operator with the current and former operators of its instrument, as recorded in `pki`. */
 

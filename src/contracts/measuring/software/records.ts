@@ -1,9 +1,9 @@
-import type { Height } from '../../protocol/types/index.ts'
-import type { Moment } from '../engine/contract.ts'
-import { table } from '../engine/table.ts'
-import type { ParametersOf } from './schemas.ts'
-
-/** The records and tables that make up the state of the `measuring` contract. */
+import type { Digest, Height } from '../../../protocol/types/index.ts'
+import type { Computed } from '../../../sealed/contracts/measuring/algorithms/algorithm.ts'
+import type { Moment } from '../../engine/contract.ts'
+import { table } from '../../engine/table.ts'
+import type { ProgramKind } from '../files/records.ts'
+import type { ParametersOf } from '../schemas.ts'
 
 /** One organization's approval of a software version. */
 export type Approval = Moment & { readonly organization: string }
@@ -44,26 +44,31 @@ export const CODE_PREFIX = 'code:'
 /** Returns whether a version or a finding uses a custom algorithm, whose code is stored on the ledger. */
 export const isCode = ({ algorithm }: Pick<SoftwareRecord, 'algorithm'>): boolean => algorithm.startsWith(CODE_PREFIX)
 
-/** A measuring system. */
-export type SystemRecord = {
-  readonly system: string
-  /** The system's software. Each measurement specifies the version. */
-  readonly software: string
-  /** The organization that registered the system. */
-  readonly organization: string
-  /** The organization that submits the system's raw data. */
-  readonly operator: string
-  /** The `pki` instrument that must sign the system's raw data. */
-  readonly instrument?: string
-  readonly registered: Moment
-  readonly retired: (Approval & { readonly reason: string }) | null
+/** The rules under which a program runs. A version without a profile runs as under measuring 1.2.0. */
+export type Profile = 1
+
+/** The profile of new proposals. */
+export const NEWEST_PROFILE: Profile = 1
+
+/** A test vector: the SHA-256 of a raw data file, and the result that the program must produce for it. */
+export type TestVector = { readonly rawData: Digest; readonly result: Computed }
+
+/** A version whose algorithm is a program. */
+export type ProgramRecord = SoftwareRecord & {
+  /** SHA-256 of the source archive with its build instructions. */
+  readonly sourceHash: Digest
+  readonly vectors: readonly TestVector[]
 }
 
-/**
- * The end of a system's event log. Each event has the next counter value and references the previous event's
- * transaction, so the log can be read backwards with proofs and without gaps.
- */
-export type LogRecord = Moment & { readonly counter: number; readonly last: string }
+/** A program's algorithm name is this prefix followed by its kind, such as `program:wasi`. */
+export const PROGRAM_PREFIX = 'program:'
+
+/** Returns the kind of a version's or a finding's program, or `undefined` if it has none. */
+export function programKind({ algorithm }: Pick<SoftwareRecord, 'algorithm'>): ProgramKind | undefined {
+  return algorithm.startsWith(PROGRAM_PREFIX) ? (algorithm.slice(PROGRAM_PREFIX.length) as ProgramKind) : undefined
+}
+
+export const isProgram = (record: SoftwareRecord): record is ProgramRecord => programKind(record) !== undefined
 
 /**
  * Maximum number of approvals per version.
@@ -74,14 +79,3 @@ export const APPROVALS_MAX = 100
 export const softwareVersions = table<SoftwareRecord, [software: string, version: string]>('software')
 /** Maps a software name to the organization that proposed its first version. */
 export const makers = table<string>('makers')
-export const systems = table<SystemRecord>('systems')
-/** The end of each system's event log. */
-export const logs = table<LogRecord>('logs')
-
-/** Full state keys, for proven reads by clients. */
-export const measuringKeys = {
-  /** Returns the state key of a software version. */
-  software: (software: string, version: string): string => `measuring/${softwareVersions.key([software, version])}`,
-  /** Returns the state key of a measuring system. */
-  system: (system: string): string => `measuring/${systems.key(system)}`,
-}
