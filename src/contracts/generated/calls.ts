@@ -887,17 +887,17 @@ export interface MeasuringMethods {
         readonly energyUncertaintyPpm: number
       }
     }
+    readonly retiredParameters?: readonly string[]
     readonly certificateHash?: string
     readonly allowedFrom?: number
     readonly supersedes?: string
-    readonly retiredParameters?: readonly string[]
   }): {
+    readonly retiredParameters: readonly string[]
     readonly software: string
     readonly version: string
     readonly parametersHash: string
     readonly status: 'approved' | 'proposed'
     readonly approvalsNeeded: number
-    readonly retiredParameters: readonly string[]
   }
 
   /** Approves a version on behalf of the caller's organization, citing the hashes it examined, and the device parameters that the version declares and retires. */
@@ -931,15 +931,15 @@ export interface MeasuringMethods {
   register(args: {
     readonly system: string
     readonly software: string
-    readonly instrument?: string
     readonly operator?: string
+    readonly instrument?: string
   }): {
+    /** The `pki` instrument that must sign the system's raw data. */
+    readonly instrument?: string
     readonly system: string
     readonly software: string
     readonly operator: string
     readonly counter: number
-    /** The `pki` instrument that must sign the system's raw data. */
-    readonly instrument?: string
   }
 
   /** Retires a measuring system. It accepts no new measurements, but its log is kept. */
@@ -984,12 +984,12 @@ export interface MeasuringMethods {
     }
   }):
     | {
-        readonly reason: VersionProblem
-        readonly inputHash: Digest
         readonly software: string
         readonly version: string
         readonly organization: string
         readonly by: string
+        readonly reason: VersionProblem
+        readonly inputHash: Digest
         readonly counter: number
         readonly previous: string | null
         readonly outcome: 'refused-version'
@@ -1034,21 +1034,23 @@ export interface MeasuringMethods {
     readonly version: string
     readonly codeHash: string
     readonly parameters: string
+    readonly retiredParameters?: readonly string[]
     readonly certificateHash?: string
     readonly allowedFrom?: number
     readonly supersedes?: string
-    readonly retiredParameters?: readonly string[]
   }): {
+    readonly retiredParameters: readonly string[]
     readonly software: string
     readonly version: string
     readonly parametersHash: string
     readonly status: 'approved' | 'proposed'
     readonly approvalsNeeded: number
-    readonly retiredParameters: readonly string[]
   }
 
   /** Computes a result with a built-in algorithm, from raw data signed by the system's instrument. */
   measureSigned(args: {
+    readonly system: string
+    readonly version: string
     readonly inputs: {
       readonly speed?: {
         readonly passages: readonly {
@@ -1082,16 +1084,14 @@ export interface MeasuringMethods {
       readonly counter: number
       readonly signature: string
     }
-    readonly system: string
-    readonly version: string
   }):
     | {
-        readonly reason: VersionProblem
-        readonly inputHash: Digest
         readonly software: string
         readonly version: string
         readonly organization: string
         readonly by: string
+        readonly reason: VersionProblem
+        readonly inputHash: Digest
         readonly counter: number
         readonly previous: string | null
         readonly outcome: 'refused-version'
@@ -1125,21 +1125,21 @@ export interface MeasuringMethods {
 
   /** Computes a result with a custom algorithm. The raw data is a JSON object, encoded as a string. */
   measureCode(args: {
-    readonly inputs: string
     readonly system: string
     readonly version: string
+    readonly inputs: string
     readonly signed?: {
       readonly counter: number
       readonly signature: string
     }
   }):
     | {
-        readonly reason: VersionProblem
-        readonly inputHash: Digest
         readonly software: string
         readonly version: string
         readonly organization: string
         readonly by: string
+        readonly reason: VersionProblem
+        readonly inputHash: Digest
         readonly counter: number
         readonly previous: string | null
         readonly outcome: 'refused-version'
@@ -1184,41 +1184,41 @@ export interface MeasuringMethods {
 
   /** Proposes a version whose algorithm is an uploaded program, with its profile, device parameters, test vectors and the hash of its source archive. It may ignore stored values only of its `retiredParameters`. */
   proposeProgram(args: {
-    readonly vectors: readonly {
-      readonly rawData: string
-      readonly result: Computed
-      readonly deviceValues?: string
-    }[]
     readonly certificate: string
     readonly software: string
     readonly version: string
     readonly codeHash: string
     readonly parameters: string
     readonly sourceHash: string
+    readonly vectors: readonly {
+      readonly rawData: string
+      readonly result: Computed
+      readonly deviceValues?: string
+    }[]
     readonly profile?: 1
     readonly deviceParameters?: readonly {
       readonly name: string
       readonly minimum: number
       readonly maximum: number
     }[]
+    readonly retiredParameters?: readonly string[]
     readonly certificateHash?: string
     readonly allowedFrom?: number
     readonly supersedes?: string
-    readonly retiredParameters?: readonly string[]
   }): {
-    readonly profile: 1 | null
     readonly deviceParameters: readonly {
       readonly name: string
       readonly minimum: number
       readonly maximum: number
     }[]
+    readonly profile: 1 | null
     readonly sourceHash: string
+    readonly retiredParameters: readonly string[]
     readonly software: string
     readonly version: string
     readonly parametersHash: string
     readonly status: 'approved' | 'proposed'
     readonly approvalsNeeded: number
-    readonly retiredParameters: readonly string[]
   }
 
   /** Records a program's result that voters have attested, or an attempt with a version that is not in force. */
@@ -1240,12 +1240,12 @@ export interface MeasuringMethods {
     }
   }):
     | {
-        readonly reason: VersionProblem
-        readonly inputHash: Digest
         readonly software: string
         readonly version: string
         readonly organization: string
         readonly by: string
+        readonly reason: VersionProblem
+        readonly inputHash: Digest
         readonly counter: number
         readonly previous: string | null
         readonly outcome: 'refused-version'
@@ -1261,8 +1261,6 @@ export interface MeasuringMethods {
         readonly outcome: 'measured'
         readonly entry: Digest
         readonly system: string
-        readonly attestation: Attestation | null
-        readonly calibration: Calibration | null
         readonly origin: 'instrument' | 'operator'
         /** The instrument's signature details, or `null` if the raw data was not signed. `gap` is the number of the instrument's counter values that this result skips. */
         readonly signed: {
@@ -1277,6 +1275,8 @@ export interface MeasuringMethods {
         readonly quality?: {
           readonly findings: readonly ResultFinding[]
         }
+        readonly calibration: Calibration | null
+        readonly attestation: Attestation | null
       }
 
   /** Sets device values of a system's instrument, within the ranges of an approved version. The values are a JSON object, encoded as a string. Changing an instrument's values requires `fromCounter`, its first counter with the new ones. */
@@ -1287,6 +1287,7 @@ export interface MeasuringMethods {
     readonly reason: string
     readonly fromCounter?: number
   }): {
+    readonly fromCounter?: number
     readonly system: string
     readonly entry: Digest
     readonly counter: number
@@ -1296,8 +1297,6 @@ export interface MeasuringMethods {
       readonly from: number | null
       readonly to: number
     }[]
-  } & {
-    readonly fromCounter?: number
   }
 }
 
@@ -1323,8 +1322,8 @@ export interface MeasuringQueries {
 
   /** A measuring system, its device values, and the end of its event log. */
   system(args: { readonly system: string }): {
-    readonly log: LogRecord | null
     readonly calibration: CalibrationRecord | null
+    readonly log: LogRecord | null
     readonly system: string
     /** The system's software. Each measurement specifies the version. */
     readonly software: string

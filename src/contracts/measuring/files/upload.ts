@@ -10,8 +10,8 @@ import { addDraft, deleteFile, touchDraft } from './drafts.ts'
 import { fileParts, files, PART_BYTES, PROGRAM_BYTES_MAX, partCount } from './records.ts'
 
 /**
- * Uploads of programs and test vectors. Each part is written directly to its final state key, so parts can arrive in
- * any order.
+ * Uploads of code files, programs and test vectors. Each part of a program or a test vector is written directly to its
+ * final state key, so those parts can arrive in any order.
  */
 
 /** Uploads a code file, whose parts must arrive in order. */

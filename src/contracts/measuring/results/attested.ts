@@ -84,7 +84,11 @@ export const measureAttested = (rules: Rules) =>
       const attestation = rules.checksIndependence ? withIndependence(ctx, attempt, verified) : verified
 
       const finding = findingWith({ ...used, parametersHash: hash }, inputHash, attested.result)
-      const more = { attestation, ...fieldsIf(rules.appliesDeviceValues, { calibration }) }
+      // The published type of the result allows `null`, although every result has an attestation.
+      const more = {
+        attestation: attestation as Attestation | null,
+        ...fieldsIf(rules.appliesDeviceValues, { calibration }),
+      }
       return { ...logResult(ctx, rules, attempt, { finding, hash: findingHash(ctx.crypto, finding) }, more) }
     },
   })
