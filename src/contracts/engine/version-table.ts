@@ -58,6 +58,14 @@ export const either = <Call extends Method | Query>(
 ): NoInfer<Call> => (applies ? today : (retired as Call))
 
 /**
+ * Returns the fields if a rule applies, and otherwise none. Their type stays the same, because the generated call types
+ * describe today's version.
+ * @example
+ * return { id, ...fieldsIf(rules.keepsExpiry, { expiresMs }) }
+ */
+export const fieldsIf = <T extends object>(applies: boolean, fields: T): T => (applies ? fields : ({} as T))
+
+/**
  * Returns one contract for each row of a table, oldest first. Each lacks the methods, queries and arguments of later
  * rows, and the events and refusals that none of its own methods and queries lists.
  * @param formerTexts oldest first
