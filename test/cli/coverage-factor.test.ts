@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { errorText } from '../../src/apps/fuel/reports/dispenser-report.ts'
 import { deviationText, FINDING_TITLES, RESULT_TITLES } from '../../src/apps/fuel/reports/phrases.ts'
 import { resultRows } from '../../src/apps/fuel/surveys/summary.ts'
-import { emptyFinding } from '../../src/contracts/fuel/methods/analyse.ts'
+import { emptyFinding } from '../../src/contracts/fuel/analysis/analyse.ts'
 import { quantityText } from '../../src/metrology/formats/quantity-text.ts'
 
 it('a quantity shows the coverage factor that it states, and never a guessed one', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { OBSERVERS_MAX } from '../../src/contracts/governance/v2-5/observers.ts'
-import { observerProposal } from '../../src/contracts/governance/v2-5/records.ts'
+import { observerProposal } from '../../src/contracts/governance/observers/records.ts'
+import { OBSERVERS_MAX } from '../../src/contracts/governance/observers/votes.ts'
 import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.ts'
 import { observerId } from '../../src/protocol/types/observer.ts'
 import { Chain, genesisOf, VIEW } from './support.ts'

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { CSV_LENGTH_MAX, CSV_ROWS_MAX, collectRows, csvRows } from '../../dashboard/src/csv.ts'
 import { completed } from '../../dashboard/src/fuel/region.ts'
-import { emptyFinding } from '../../src/contracts/fuel/methods/analyse.ts'
+import { emptyFinding } from '../../src/contracts/fuel/analysis/analyse.ts'
 import { csvLine, unmarked } from '../../src/metrology/formats/spreadsheet.ts'
 
 const csvText = (rows) =>

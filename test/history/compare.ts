@@ -1,4 +1,4 @@
-import { observerProposal } from '../../src/contracts/governance/v2-5/records.ts'
+import { observerProposal } from '../../src/contracts/governance/observers/records.ts'
 import type { Genesis } from '../../src/protocol/types/index.ts'
 import type { Build } from './build.ts'
 import { difference } from './difference.ts'

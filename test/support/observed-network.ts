@@ -1,4 +1,4 @@
-import { observerProposal } from '../../src/contracts/governance/v2-5/records.ts'
+import { observerProposal } from '../../src/contracts/governance/observers/records.ts'
 import { observerId } from '../../src/protocol/types/observer.ts'
 import { InProcessNetwork, PATIENT, testReplica, until } from './in-process.ts'
 

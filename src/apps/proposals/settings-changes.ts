@@ -1,6 +1,6 @@
 import type { Json } from '../../contracts/engine/contract.ts'
 import { settings as fuel } from '../../contracts/fuel/model.ts'
-import { settings as fuel11 } from '../../contracts/fuel/v1-1/settings.ts'
+import { settings as fuel11 } from '../../contracts/fuel/surveys/settings.ts'
 import { type Phrase, phrase } from './phrases.ts'
 
 /**

@@ -1,7 +1,7 @@
 import type { Contract } from '../engine/contract.ts'
-import { analyse } from './methods/analyse.ts'
-import { inspect } from './methods/inspect.ts'
-import { commit, declare, reveal } from './methods/refuel.ts'
+import { analyse } from './analysis/analyse.ts'
+import { inspect } from './dispensers/inspect.ts'
+import { queries } from './dispensers/queries.ts'
 import {
   openRegion,
   registerDispenser,
@@ -9,8 +9,8 @@ import {
   registerVehicle,
   rotateKey,
   withdrawDispenser,
-} from './methods/register.ts'
-import { queries } from './queries.ts'
+} from './dispensers/register.ts'
+import { commit, declare, reveal } from './refuels/refuel.ts'
 import { refusals } from './refusals.ts'
 import { settings } from './settings.ts'
 

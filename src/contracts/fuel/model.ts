@@ -1,8 +1,13 @@
 /** The contract's records and pure rules, for code that reads its state or predicts its results. It has no handlers. */
 
+export { type Judgement, judge } from './analysis/judge.ts'
+export { fitEffects } from './analysis/statistics/fit.ts'
+export { lnRatioPpm } from './analysis/statistics/integers.ts'
+export type { Anchor } from './analysis/statistics/level.ts'
+export type { Readings } from './analysis/statistics/readings.ts'
 export { Id } from './arguments.ts'
-export { type Judgement, judge } from './judge.ts'
-export { type Counting, readingsOf } from './reading.ts'
+export { isAccusing, isFlagged, judged, judgePumps, type PumpEvidence } from './pumps/judge.ts'
+export { PUMPS_MAX } from './pumps/limits.ts'
 export {
   type AnalysisRecord,
   type DispenserFinding,
@@ -24,24 +29,13 @@ export {
   type SuspicionBasis,
   type VehicleRecord,
 } from './records.ts'
+export { type Counting, readingsOf } from './refuels/reading.ts'
+export { isCommitSigned, judgeDeclaration } from './refuels/tasks.ts'
 export { settings } from './settings.ts'
-export { fitEffects } from './statistics/fit.ts'
-export { lnRatioPpm } from './statistics/integers.ts'
-export type { Anchor } from './statistics/level.ts'
-export type { Readings } from './statistics/readings.ts'
-export { isCommitSigned, judgeDeclaration } from './tasks.ts'
-export { LISTING_LENGTHS_MAX } from './v1-1/arguments.ts'
-export { evidenceOf, type Judged, lnMilli, standingOf, URGENCY } from './v1-1/judge.ts'
-export { LISTED_STATIONS_MAX } from './v1-1/list.ts'
-export {
-  MONTH_PATTERN,
-  monthNumber,
-  monthStartMs,
-  PERIOD_MONTHS_MAX,
-  PERIOD_MONTHS_MIN,
-  periodProblem,
-} from './v1-1/months.ts'
-export type { JudgedStation } from './v1-1/queries.ts'
+export { LISTING_LENGTHS_MAX } from './stations/arguments.ts'
+export { evidenceWithRecent, failedUntilMs, figuresOf, judgeStation, periodOf, unexpired } from './stations/judge.ts'
+export { LISTED_STATIONS_MAX } from './stations/list.ts'
+export type { JudgedStation } from './stations/queries.ts'
 export {
   type EarlierFinding,
   type FormerOwner,
@@ -65,11 +59,17 @@ export {
   type SurveyResult,
   stationEvidence,
   surveys,
-} from './v1-1/records.ts'
-export { digestAfter, REPORTED_RESULTS_MAX, RESULT_PPM_MAX, RESULT_VEHICLES_MIN } from './v1-1/report.ts'
-export { SURVEY_RULES, type SurveyRules } from './v1-1/settings.ts'
-export { evidenceWithRecent, failedUntilMs, figuresOf, judgeStation, periodOf, unexpired } from './v1-2/judge.ts'
-export { blindPpm, sinceMsOf, standingBeside } from './v1-2/standing.ts'
-export { isAccusing, isFlagged, judged, judgePumps, type PumpEvidence } from './v1-3/judge.ts'
-export { PUMPS_MAX } from './v1-3/limits.ts'
+} from './stations/records.ts'
+export {
+  MONTH_PATTERN,
+  monthNumber,
+  monthStartMs,
+  PERIOD_MONTHS_MAX,
+  PERIOD_MONTHS_MIN,
+  periodProblem,
+} from './surveys/months.ts'
+export { evidenceOf, type Judged, lnMilli, standingOf, URGENCY } from './surveys/odds.ts'
+export { digestAfter, REPORTED_RESULTS_MAX, RESULT_PPM_MAX, RESULT_VEHICLES_MIN } from './surveys/report.ts'
+export { SURVEY_RULES, type SurveyRules } from './surveys/settings.ts'
+export { blindPpm, sinceMsOf, standingBeside } from './surveys/standing.ts'
 export type { StationAnswer } from './v1-3/queries.ts'

@@ -13,7 +13,6 @@ import type { Digest } from '../../protocol/types/view.ts'
 import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.ts'
 import type { AuditEntry } from '../engine/audit.ts'
 import type { Json, Moment, Producer } from '../engine/contract.ts'
-import type { Counting } from '../fuel/reading.ts'
 import type {
   AnalysisRecord,
   DispenserStatus,
@@ -24,9 +23,12 @@ import type {
   SuspicionBasis,
   VehicleRecord,
 } from '../fuel/records.ts'
-import type { JudgedStation } from '../fuel/v1-1/queries.ts'
-import type { StationListing, StationRegister, SurveyRecord } from '../fuel/v1-1/records.ts'
+import type { Counting } from '../fuel/refuels/reading.ts'
+import type { JudgedStation } from '../fuel/stations/queries.ts'
+import type { StationListing, StationRegister, SurveyRecord } from '../fuel/stations/records.ts'
 import type { StationAnswer } from '../fuel/v1-3/queries.ts'
+import type { Deployment } from '../governance/code/records.ts'
+import type { ObserverRecord } from '../governance/observers/records.ts'
 import type {
   CandidatesRecord,
   ParametersRecord,
@@ -35,8 +37,6 @@ import type {
   VersionsRecord,
   ViewRecord,
 } from '../governance/records.ts'
-import type { Deployment } from '../governance/v2-4/records.ts'
-import type { ObserverRecord } from '../governance/v2-5/records.ts'
 import type { MemberRecord, OrganizationRecord } from '../identity/records.ts'
 import type { DccItem, DccRecord, DccStatus } from '../logbook/records.ts'
 import type { Finding, VersionProblem } from '../measuring/evaluation.ts'

@@ -1,12 +1,12 @@
 import type { Contract } from '../engine/contract.ts'
 import { genesisEntries } from './genesis.ts'
-import { announceKey } from './methods/announce-key.ts'
-import { propose } from './methods/propose.ts'
-import { ready } from './methods/ready.ts'
-import { vote, withdraw } from './methods/vote.ts'
+import { propose } from './proposals/propose.ts'
+import { vote, withdraw } from './proposals/vote.ts'
 import { queries } from './queries.ts'
 import { GOVERNANCE } from './records.ts'
 import { refusals } from './refusals.ts'
+import { announceKey } from './views/announce-key.ts'
+import { ready } from './views/ready.ts'
 
 /** Lets organizations vote on changes to views, organizations, and contract settings and versions. */
 export const governance = {

@@ -5,10 +5,29 @@ export {
   REPLICA_ID_MAX,
   TAKEOVER_DELAY_MS_MAX,
   TAKEOVER_DELAY_MS_MIN,
-} from './change-arguments.ts'
-export { changedBounds, changedReplicas } from './change-view.ts'
-export { DeploymentHistory } from './deployment-history.ts'
-export { CHANGES_MAX } from './methods/propose.ts'
+} from './arguments.ts'
+export { DeploymentHistory } from './code/deployment-history.ts'
+export {
+  type Deployment,
+  deployedNow,
+  deployments,
+  inForceAt,
+  RETIRED_PER_CALL_MAX,
+  type Takeover,
+  takeovers,
+} from './code/records.ts'
+export { versionsBefore } from './code/switches.ts'
+export { isInForce } from './code/version-in-force.ts'
+export { governanceState, type WantedVersion, wantedCode, wantedVersions } from './code/wanted-versions.ts'
+export {
+  disconnected,
+  type ObserverRecord,
+  observerChangeOf,
+  observerList,
+  observerProposal,
+} from './observers/records.ts'
+export { OBSERVERS_MAX } from './observers/votes.ts'
+export { CHANGES_MAX } from './proposals/propose.ts'
 export {
   type ApprovedVersion,
   type CandidateRecord,
@@ -32,17 +51,4 @@ export {
   type ViewRecord,
   views,
 } from './records.ts'
-export { versionsBefore } from './switches.ts'
-export {
-  type Deployment,
-  deployedNow,
-  deployments,
-  inForceAt,
-  RETIRED_PER_CALL_MAX,
-  type Takeover,
-  takeovers,
-} from './v2-4/records.ts'
-export { OBSERVERS_MAX } from './v2-5/observers.ts'
-export { disconnected, type ObserverRecord, observerChangeOf, observerList, observerProposal } from './v2-5/records.ts'
-export { isInForce } from './version-in-force.ts'
-export { governanceState, type WantedVersion, wantedCode, wantedVersions } from './wanted-versions.ts'
+export { changedBounds, changedReplicas } from './views/change-view.ts'

@@ -2,7 +2,7 @@ import { Limit, Name } from '../engine/argument-types.ts'
 import { audit } from '../engine/audit.ts'
 import { defineQuery } from '../engine/contract.ts'
 import { object, Type } from '../engine/type.ts'
-import { ProposalId } from './change-arguments.ts'
+import { ProposalId } from './arguments.ts'
 import { candidateList, contractSettings, contractVersions, proposals, register, views } from './records.ts'
 
 export const queries = {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { nativeSuite } from '../../../src/base/crypto/native.ts'
-import { evidenceOf, lnMilli } from '../../../src/contracts/fuel/v1-1/judge.ts'
+import { evidenceOf, lnMilli } from '../../../src/contracts/fuel/surveys/odds.ts'
 import { fuel13 } from '../../../src/contracts/fuel/v1-3/contract.ts'
 import { codeHashOf, judgePumps } from '../../../src/contracts/index.ts'
 import { accusing, eventsOf, forecourt, invented, PumpChain } from './pump-chain.ts'

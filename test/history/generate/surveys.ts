@@ -1,4 +1,4 @@
-import type * as records from '../../../src/contracts/fuel/v1-1/records.ts'
+import type * as records from '../../../src/contracts/fuel/stations/records.ts'
 import type { Call, Driver } from '../driver.ts'
 import { call, DAY_MS, enact, settingsChange } from './network.ts'
 import { type Drafter, type Repertoire, sha256, type World } from './world.ts'

@@ -1,4 +1,4 @@
-import { evidenceOf, lnMilli } from '../../../src/contracts/fuel/v1-1/judge.ts'
+import { evidenceOf, lnMilli } from '../../../src/contracts/fuel/surveys/odds.ts'
 import type { Call, Driver } from '../driver.ts'
 import { call, enact } from '../generate/network.ts'
 import { enactRules, FLEETS, METHODS, monthStart, period, report, result } from '../generate/surveys.ts'

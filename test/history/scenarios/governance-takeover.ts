@@ -1,4 +1,4 @@
-import { observerProposal } from '../../../src/contracts/governance/v2-5/records.ts'
+import { observerProposal } from '../../../src/contracts/governance/observers/records.ts'
 import type { Driver } from '../driver.ts'
 import { DELAY_MS, decision, replacement, retireKeys } from '../generate/deployments.ts'
 import { switchBack } from '../generate/governance.ts'

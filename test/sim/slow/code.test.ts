@@ -1,6 +1,6 @@
 import { afterEach, expect, it, vi } from 'vitest'
 import { LedgerAudit } from '../../../src/apps/evidence/ledger-audit.ts'
-import { DeploymentHistory } from '../../../src/contracts/governance/deployment-history.ts'
+import { DeploymentHistory } from '../../../src/contracts/governance/code/deployment-history.ts'
 import { BUILT_IN_CONTRACTS, createRuntime } from '../../../src/contracts/index.ts'
 import { Memory } from '../../../src/contracts/sandbox/memory.ts'
 import type { Fault } from '../../../src/sim/faults/fault.ts'

@@ -2,10 +2,10 @@ import type { Refusals } from '../../engine/contract.ts'
 import { type ContractChanges, nextVersion } from '../../engine/next-version.ts'
 import { IDENTITY } from '../../identity/model.ts'
 import { fuel } from '../contract.ts'
-import { inspectStation, listStations } from './list.ts'
-import { listedStations, stationRanking, stationVerdict, survey } from './queries.ts'
-import { reportSurvey, withdrawResults } from './report.ts'
-import { settings } from './settings.ts'
+import { inspectStation, listStations } from '../stations/list.ts'
+import { listedStations, stationRanking, stationVerdict, survey } from '../stations/queries.ts'
+import { reportSurvey, withdrawResults } from '../surveys/report.ts'
+import { settings } from '../surveys/settings.ts'
 
 const refusals = {
   'fuel/unknown-register': {

@@ -1,10 +1,10 @@
 import type { TimeMs } from '../../../protocol/types/index.ts'
 import { defineQuery, type QueryContext, type Refusals } from '../../engine/contract.ts'
 import { type ContractChanges, nextVersion } from '../../engine/next-version.ts'
+import { judged, rankOf } from '../stations/judge.ts'
+import * as queries from '../stations/queries.ts'
+import { listings, type SurveyResult, stationEvidence } from '../stations/records.ts'
 import { fuel11 } from '../v1-1/contract.ts'
-import * as queries from '../v1-1/queries.ts'
-import { listings, type SurveyResult, stationEvidence } from '../v1-1/records.ts'
-import { judged, rankOf } from './judge.ts'
 import { inspectStation, listStations, reportSurvey, withdrawResults } from './methods.ts'
 
 /**

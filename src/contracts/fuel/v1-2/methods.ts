@@ -3,9 +3,10 @@ import { Time } from '../../engine/argument-types.ts'
 import { defineMethod, type MethodContext } from '../../engine/contract.ts'
 import { object, type Static, Type } from '../../engine/type.ts'
 import { Id } from '../arguments.ts'
-import { Month } from '../v1-1/arguments.ts'
-import * as list from '../v1-1/list.ts'
-import { monthNumber, monthStartMs, PERIOD_MONTHS_MAX, periodProblem } from '../v1-1/months.ts'
+import { Month } from '../stations/arguments.ts'
+import { type Context, Dossier } from '../stations/dossier.ts'
+import { evidenceWithRecent } from '../stations/judge.ts'
+import * as list from '../stations/list.ts'
 import {
   listings,
   type ReportedResult,
@@ -14,12 +15,11 @@ import {
   type StationListing,
   type SurveyResult,
   stationEvidence,
-} from '../v1-1/records.ts'
-import * as report from '../v1-1/report.ts'
-import type { SurveySettings } from '../v1-1/settings.ts'
-import { type Context, Dossier } from './dossier.ts'
-import { evidenceWithRecent } from './judge.ts'
-import type { Standing } from './standing.ts'
+} from '../stations/records.ts'
+import { monthNumber, monthStartMs, PERIOD_MONTHS_MAX, periodProblem } from '../surveys/months.ts'
+import * as report from '../surveys/report.ts'
+import type { SurveySettings } from '../surveys/settings.ts'
+import type { Standing } from '../surveys/standing.ts'
 
 /** The class with which a version opens a station's evidence. */
 type DossierClass<Event extends string, D extends Dossier = Dossier> = new (

@@ -1,9 +1,9 @@
 import { defineQuery } from '../../engine/contract.ts'
-import { type JudgedStation, rankingBy } from '../v1-1/queries.ts'
-import { type PumpResult, type SurveyResult, stationEvidence } from '../v1-1/records.ts'
+import { isFlagged, judged, judgePumps, rankOf } from '../pumps/judge.ts'
+import { leading, lengthOf, ROWS_LENGTH_MAX } from '../pumps/room.ts'
+import { type JudgedStation, rankingBy } from '../stations/queries.ts'
+import { type PumpResult, type SurveyResult, stationEvidence } from '../stations/records.ts'
 import * as before from '../v1-2/contract.ts'
-import { isFlagged, judged, judgePumps, rankOf } from './judge.ts'
-import { leading, lengthOf, ROWS_LENGTH_MAX } from './room.ts'
 
 function withFirstPumps(station: JudgedStation, count: number): JudgedStation {
   const { pumps = [] } = station

@@ -1,7 +1,7 @@
 import { type ContractChanges, nextVersion } from '../../engine/next-version.ts'
-import { ProvenChangeArgument } from '../change-arguments.ts'
+import { ProvenChangeArgument } from '../arguments.ts'
 import { governance } from '../contract.ts'
-import { proposeWith } from '../methods/propose.ts'
+import { proposeWith } from '../proposals/propose.ts'
 import type { refusals } from '../refusals.ts'
 
 /** @internal Exported so that TypeScript types can be generated for the contract's methods and queries. */

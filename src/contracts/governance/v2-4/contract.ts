@@ -3,12 +3,12 @@ import { Hash, Name } from '../../engine/argument-types.ts'
 import { defineQuery } from '../../engine/contract.ts'
 import { type ContractChanges, nextVersion } from '../../engine/next-version.ts'
 import { object } from '../../engine/type.ts'
-import { DeployingChangeArgument } from '../change-arguments.ts'
-import { proposeWith } from '../methods/propose.ts'
+import { DeployingChangeArgument } from '../arguments.ts'
+import { deployments } from '../code/records.ts'
+import { retireKeysWith } from '../organizations/retire-keys.ts'
+import { proposeWith } from '../proposals/propose.ts'
 import type { refusals } from '../refusals.ts'
 import { governance23 } from '../v2-3/contract.ts'
-import { deployments } from './records.ts'
-import { retireKeysWith } from './retire-keys.ts'
 
 const added = {
   ...uploadRefusals('governance'),

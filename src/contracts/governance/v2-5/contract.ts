@@ -1,10 +1,10 @@
 import { defineQuery } from '../../engine/contract.ts'
 import { type ContractChanges, nextVersion } from '../../engine/next-version.ts'
 import { object } from '../../engine/type.ts'
+import { observerList } from '../observers/records.ts'
+import { Settings } from '../settings.ts'
 import { governance24 } from '../v2-4/contract.ts'
-import { observerList } from './records.ts'
 import { retireKeys } from './retire-keys.ts'
-import { Settings } from './settings.ts'
 
 /** @internal Exported so that TypeScript types can be generated for the contract's methods and queries. */
 export const changes = {

@@ -1,9 +1,9 @@
 import { announce } from '../../engine/audit.ts'
 import type { MethodContext } from '../../engine/contract.ts'
-import { close } from '../decide.ts'
+import { retireKeysWith } from '../organizations/retire-keys.ts'
+import { openProposals } from '../organizations/way-back.ts'
+import { close } from '../proposals/decide.ts'
 import { proposals } from '../records.ts'
-import { retireKeysWith } from '../v2-4/retire-keys.ts'
-import { openProposals } from './way-back.ts'
 
 export const retireKeys = retireKeysWith(['governance/closed'], clearOpen)
 

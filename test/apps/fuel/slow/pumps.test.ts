@@ -10,7 +10,7 @@ import { balanceTexts, headline, resultJson, withLeadPumps } from '../../../../s
 import { type Survey, surveyRefuels } from '../../../../src/apps/fuel/surveys/survey.ts'
 import { unseenFuelOf } from '../../../../src/apps/fuel/surveys/unseen-fuel.ts'
 import { Random } from '../../../../src/base/random.ts'
-import { lnMilli } from '../../../../src/contracts/fuel/v1-1/judge.ts'
+import { lnMilli } from '../../../../src/contracts/fuel/surveys/odds.ts'
 
 const YEAR = { from: '2026-01', to: '2026-12' }
 const QUIRKS: Record<string, Quirks> = {

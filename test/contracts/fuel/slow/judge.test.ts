@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { Random } from '../../../../src/base/random.ts'
 import { encodeCanonical } from '../../../../src/contracts/engine/canonical.ts'
-import { type Judgement, judge } from '../../../../src/contracts/fuel/judge.ts'
-import type { Readings } from '../../../../src/contracts/fuel/statistics/readings.ts'
+import { type Judgement, judge } from '../../../../src/contracts/fuel/analysis/judge.ts'
+import type { Readings } from '../../../../src/contracts/fuel/analysis/statistics/readings.ts'
 import { SETTINGS } from '../support.ts'
 
 interface Row {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import { nativeSuite } from '../../../../src/base/crypto/native.ts'
 import { Random } from '../../../../src/base/random.ts'
-import { evidenceOf, judgeStation as judgeAsReleased } from '../../../../src/contracts/fuel/v1-1/judge.ts'
+import { evidenceWithRecent, judged, rankOf } from '../../../../src/contracts/fuel/stations/judge.ts'
+import { evidenceOf, judgeStation as judgeAsReleased } from '../../../../src/contracts/fuel/surveys/odds.ts'
 import { fuel12 } from '../../../../src/contracts/fuel/v1-2/contract.ts'
-import { evidenceWithRecent, judged, rankOf } from '../../../../src/contracts/fuel/v1-2/judge.ts'
 import { codeHashOf, type StationEvidence } from '../../../../src/contracts/index.ts'
 import { at, FLEETS, result, SurveyChain } from '../survey-chain.ts'
 
