@@ -6,8 +6,6 @@ import type { changes as fuel11 } from '../../src/contracts/fuel/v1-1/contract.t
 import type { changes as fuel13 } from '../../src/contracts/fuel/v1-3/contract.ts'
 import type { BuiltInCalls } from '../../src/contracts/generated/calls.ts'
 import type { governance } from '../../src/contracts/governance/contract.ts'
-import type { changes as governance24 } from '../../src/contracts/governance/v2-4/contract.ts'
-import type { changes as governance25 } from '../../src/contracts/governance/v2-5/contract.ts'
 import type { identity } from '../../src/contracts/identity/index.ts'
 import type { logbook } from '../../src/contracts/logbook/index.ts'
 import type { measuring } from '../../src/contracts/measuring/contract.ts'
@@ -30,7 +28,7 @@ type Changed<C extends Calls, N extends Calls> = { [K in keyof Calls]: Omit<C[K]
 
 interface Contracts {
   readonly fuel: Changed<Changed<typeof fuel, typeof fuel11>, typeof fuel13>
-  readonly governance: Changed<Changed<typeof governance, typeof governance24>, typeof governance25>
+  readonly governance: ReturnType<typeof governance>
   readonly identity: typeof identity
   readonly logbook: typeof logbook
   readonly measuring: Changed<

@@ -1,8 +1,15 @@
 import { LIMITS, ROLES, SHOWN_NAME } from '../../protocol/types/index.ts'
 import { PROPOSAL_BOUND_RANGES } from '../../protocol/types/proposal-bounds.ts'
 import { Hash, HeightArgument, Name, PublicKey } from '../engine/argument-types.ts'
-import { object, type Schema, Type } from '../engine/type.ts'
+import { object, Type } from '../engine/type.ts'
+import { when } from '../engine/version-table.ts'
+import type { Rules } from './versions.ts'
 
+/**
+ * Maximum number of changes per proposal.
+ * @limit changes. Beyond the limit: `runtime/invalid-arguments`
+ */
+export const CHANGES_MAX = 8
 /**
  * Maximum length of the contract settings in a proposal.
  * @limit characters. Beyond the limit: `runtime/invalid-arguments`
@@ -54,11 +61,29 @@ const ADMISSION = {
   admin: object({ name: Name, ...PublicKey }),
 }
 
-const changesWith = <Admission extends Schema, More extends Schema = never>(
-  admission: Admission,
-  ...more: readonly More[]
-) =>
-  Type.Union([
+/** Signature in hexadecimal. */
+export const Signature = Type.String({ minLength: 128, maxLength: 128, pattern: '^[0-9a-f]{128}$' })
+
+const ProvenAdmission = object({ ...ADMISSION, possession: Type.Optional(Signature) })
+
+const DEPLOYMENTS_AND_TAKEOVERS = [
+  object({ kind: Type.Literal('code'), contract: Contract, version: Version, code: Hash }),
+  object({ kind: Type.Literal('retire'), contract: Contract }),
+  object({ kind: Type.Literal('cancel-switch'), contract: Contract }),
+  object({
+    kind: Type.Literal('replace-admin'),
+    organization: Name,
+    admin: ADMISSION.admin,
+    possession: Signature,
+    delayMs: Type.Integer({ minimum: TAKEOVER_DELAY_MS_MIN, maximum: TAKEOVER_DELAY_MS_MAX }),
+  }),
+  object({ kind: Type.Literal('keep-admins'), organization: Name }),
+]
+
+/** Returns the schema of one change in a proposal. */
+export function changeArgument(rules: Rules) {
+  const Admission: typeof ProvenAdmission = rules.provesPossession ? ProvenAdmission : object(ADMISSION)
+  return Type.Union([
     object({ kind: Type.Literal('add'), organization: Name, consensusKey: Hash, peerId: PeerId, addresses: Addresses }),
     object({ kind: Type.Literal('remove'), replica: ReplicaId }),
     object({ kind: Type.Literal('rotate'), replica: ReplicaId, consensusKey: Hash }),
@@ -68,7 +93,7 @@ const changesWith = <Admission extends Schema, More extends Schema = never>(
       bytesMax: Type.Optional(Type.Integer(PROPOSAL_BOUND_RANGES.bytesMax)),
       costMax: Type.Optional(Type.Integer(PROPOSAL_BOUND_RANGES.costMax)),
     }),
-    admission,
+    Admission,
     object({ kind: Type.Literal('expel'), organization: Name }),
     object({ kind: Type.Literal('roles'), organization: Name, roles: Roles }),
     object({
@@ -83,29 +108,6 @@ const changesWith = <Admission extends Schema, More extends Schema = never>(
       code: Hash,
       from: HeightArgument,
     }),
-    ...more,
+    ...when(rules.deploysAndTakesOver, ...DEPLOYMENTS_AND_TAKEOVERS),
   ])
-
-/** Signature in hexadecimal. */
-export const Signature = Type.String({ minLength: 128, maxLength: 128, pattern: '^[0-9a-f]{128}$' })
-
-/** The changes accepted by version 2.2.0. */
-export const ChangeArgument = changesWith(object(ADMISSION))
-const ProvenAdmission = object({ ...ADMISSION, possession: Type.Optional(Signature) })
-/** The changes accepted by version 2.3.0, in which an admission may prove possession of its key. */
-export const ProvenChangeArgument = changesWith(ProvenAdmission)
-const LaterChanges = [
-  object({ kind: Type.Literal('code'), contract: Contract, version: Version, code: Hash }),
-  object({ kind: Type.Literal('retire'), contract: Contract }),
-  object({ kind: Type.Literal('cancel-switch'), contract: Contract }),
-  object({
-    kind: Type.Literal('replace-admin'),
-    organization: Name,
-    admin: ADMISSION.admin,
-    possession: Signature,
-    delayMs: Type.Integer({ minimum: TAKEOVER_DELAY_MS_MIN, maximum: TAKEOVER_DELAY_MS_MAX }),
-  }),
-  object({ kind: Type.Literal('keep-admins'), organization: Name }),
-]
-/** The changes accepted from version 2.4.0 on. */
-export const DeployingChangeArgument = changesWith(ProvenAdmission, ...LaterChanges)
+}

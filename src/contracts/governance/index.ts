@@ -1,8 +1,9 @@
-import type { Contract } from '../engine/contract.ts'
+import { versionsOf } from '../engine/version-table.ts'
 import { governance } from './contract.ts'
-import { governance23 } from './v2-3/contract.ts'
-import { governance24 } from './v2-4/contract.ts'
-import { governance25 } from './v2-5/contract.ts'
+import { VERSIONS } from './versions.ts'
 
 /** All versions of the contract, oldest first. */
-export const GOVERNANCE_VERSIONS: readonly Contract[] = [governance, governance23, governance24, governance25]
+export const GOVERNANCE_VERSIONS = versionsOf(VERSIONS, governance)
+
+/** The newest version, with the types of its methods and queries. */
+export const newestGovernance = GOVERNANCE_VERSIONS.at(-1) as unknown as ReturnType<typeof governance>

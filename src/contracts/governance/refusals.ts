@@ -1,3 +1,4 @@
+import { uploadRefusals } from '../code/store.ts'
 import type { Refusals } from '../engine/contract.ts'
 
 /** The contract's refusals, with their remedies. */
@@ -85,5 +86,22 @@ export const refusals = {
   'governance/not-yours': {
     title: 'The proposal belongs to another organization',
     remedy: 'Vote against the proposal instead.',
+  },
+  ...uploadRefusals('governance'),
+  'governance/bad-deployment': {
+    title: 'The code cannot be deployed under this name and version, or the contract cannot be retired',
+    remedy: 'Fix the problem in the detail. A new file needs a higher version than the last one with that name.',
+  },
+  'governance/bad-takeover': {
+    title: 'The organization cannot be given this admin, or has no takeover to cancel',
+    remedy: 'Fix the problem in the detail. `etalon keys admin` creates the file for a new admin.',
+  },
+  'governance/not-due': {
+    title: 'The organization has no approved new admin, or the delay has not elapsed',
+    remedy: 'No action is needed. Replicas retire the old keys automatically.',
+  },
+  'governance/unknown-code': {
+    title: 'The ledger has no code file with this hash',
+    remedy: 'Check the hash. An unapproved file is removed once its organization uploads four more.',
   },
 } as const satisfies Refusals

@@ -9,7 +9,7 @@ import { object, Type } from '../engine/type.ts'
 const DAILY_BYTES_MIN = 65_536
 
 /** Settings that organizations change by vote. A proposal must give all of them, so it cannot reset one by omission. */
-export const Settings = object({
+const schema = object({
   /**
    * Bytes that each organization may add to the ledger per day, or 0 for no limit. Replicas enforce it when they admit
    * client transactions. It never affects execution.
@@ -19,3 +19,5 @@ export const Settings = object({
     Type.Integer({ minimum: DAILY_BYTES_MIN, maximum: Number.MAX_SAFE_INTEGER }),
   ]),
 })
+
+export const settings = { schema, defaults: { dailyBytesMax: 0 } }

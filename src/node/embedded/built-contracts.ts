@@ -3,7 +3,7 @@ import { EtalonError } from '../../base/errors.ts'
 import type { Identity } from '../../client/calls/transaction.ts'
 import { readCodeFile } from '../../contracts/code/code-file.ts'
 import { hashText } from '../../contracts/engine/text.ts'
-import { governance24, changes as governanceChanges } from '../../contracts/governance/v2-4/contract.ts'
+import { newestGovernance } from '../../contracts/governance/index.ts'
 import { assertInitialState, type ContractFile, runsGenesis } from '../../contracts/initial-state-check.ts'
 import type { Genesis, Height } from '../../protocol/types/index.ts'
 import { type Admin, deployByVotes } from '../governance/deploy-by-votes.ts'
@@ -35,8 +35,7 @@ export async function deployOnNodes(
 ): Promise<void> {
   const [node] = nodes
   const { name, version } = file.declaration
-  const { queries } = governanceChanges
-  const earlier = await node.contract({ name: governance24.name, methods: {}, queries }).deployments({ contract: name })
+  const earlier = await node.contract(newestGovernance).deployments({ contract: name })
   if (earlier.some(({ code }) => code === file.hash)) return
   if (runsGenesis(earlier)) assertInitialState(file, genesis)
   const admins = keys.map((key) => adminOf(node, key))
@@ -50,8 +49,8 @@ export async function deployOnNodes(
 }
 
 function adminOf(node: Node, key: Identity): Admin {
-  const governance = node.contract(governance24, { key })
-  return (method, args) => governance[method]?.(args as never) as ReturnType<Admin>
+  const governance = node.contract(newestGovernance, { key })
+  return (method, args) => governance[method](args as never) as ReturnType<Admin>
 }
 
 export async function reached(node: Node, height: Height): Promise<void> {

@@ -1,5 +1,6 @@
 import { type ContractDeclaration, readCodeFile } from '../../../src/contracts/code/code-file.ts'
-import type { Deployment, Takeover } from '../../../src/contracts/governance/code/records.ts'
+import type { Deployment } from '../../../src/contracts/governance/code/records.ts'
+import type { Takeover } from '../../../src/contracts/governance/organizations/records.ts'
 import { takeoverStatement } from '../../../src/protocol/codec/key-statement.ts'
 import type { TestKey } from '../../contracts/pki-support.ts'
 import type { Call, Driver } from '../driver.ts'

@@ -2,14 +2,14 @@ import { fromHex, toHex } from '../../../base/bytes.ts'
 import { usage } from '../../../base/errors.ts'
 import { withLowS } from '../../../client/sign-with.ts'
 import type { Static } from '../../../contracts/engine/type.ts'
-import type { DeployingChangeArgument } from '../../../contracts/governance/model.ts'
+import type { changeArgument } from '../../../contracts/governance/model.ts'
 import { readTextFile } from '../../../node/files/whole-file.ts'
 import type { KeyType } from '../../../protocol/types/index.ts'
 import { ADDRESS_EXAMPLE, addressProblem, type Founder, givenAddresses, readFounder } from './founder.ts'
 import { readAdminPart } from './member-part.ts'
 import { badPublic, type ReplicaPart, readReplicaPart } from './public-part.ts'
 
-export type ProposedChange = Static<typeof DeployingChangeArgument>
+export type ProposedChange = Static<ReturnType<typeof changeArgument>>
 
 /**
  * Builds the changes that admit an organization, from its public file.

@@ -6,7 +6,7 @@ import { compareVersions } from '../../engine/next-version.ts'
 import { type Change, contractVersions } from '../records.ts'
 import { type Deployment, deployedNow, deployments, inForceAt } from './records.ts'
 
-/** Changes that deploy or retire code. They are available from version 2.4.0 on. */
+/** Changes that deploy or retire code. */
 
 type DeployChange = Extract<Change, { readonly kind: 'code' | 'retire' }>
 

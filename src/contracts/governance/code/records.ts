@@ -1,6 +1,5 @@
-import type { Digest, Height, TimeMs } from '../../../protocol/types/index.ts'
+import type { Digest, Height } from '../../../protocol/types/index.ts'
 import { cell, table } from '../../engine/table.ts'
-import type { NewAdmin } from '../records.ts'
 
 /** A decision to deploy a code file under a contract name, or to retire the contract. */
 export type Deployment = {
@@ -30,24 +29,3 @@ export function inForceAt(list: readonly Deployment[], height: Height): readonly
   const newest = new Map(list.filter(({ from }) => from <= height).map((it) => [it.contract, it]))
   return [...newest.values()].filter(({ code }) => code !== null).sort((a, b) => (a.contract < b.contract ? -1 : 1))
 }
-
-/** A pending takeover: a new admin who has been approved by vote, but has not taken over the organization yet. */
-export type Takeover = {
-  /** Id of the organization. */
-  readonly organization: string
-  readonly admin: NewAdmin
-  /** Number of the approved proposal. */
-  readonly proposal: number
-  /** Block time at which the delay ends, and replicas start to retire the old keys. */
-  readonly dueMs: TimeMs
-  /** Organizations whose replicas have confirmed that no old keys remain. */
-  readonly confirmations: readonly string[]
-}
-
-export const takeovers = cell<readonly Takeover[]>('takeovers', [])
-
-/**
- * Maximum number of members retired per `governance.retireKeys` call.
- * @limit members. Beyond the limit: The replicas make further calls.
- */
-export const RETIRED_PER_CALL_MAX = 100

@@ -1,8 +1,8 @@
 import type { Height } from '../../../protocol/types/index.ts'
 import type { Call } from '../../engine/call.ts'
 import type { MethodContext } from '../../engine/contract.ts'
-import { compareVersions } from '../../engine/next-version.ts'
 import { type ApprovedVersion, type Change, contractVersions, type VersionsRecord } from '../records.ts'
+import { hasRule } from '../versions.ts'
 import { deployments } from './records.ts'
 
 /** Changes that schedule a contract's switch to another version, or cancel one. */
@@ -23,7 +23,7 @@ export const VERSIONS_MAX = 64
 export const firstHeight = (ctx: MethodContext): Height => ctx.height + ctx.parameters.window + 1
 
 /**
- * Returns the approved versions that remain when a new switch is added. This rule applies from governance 2.4.0 on.
+ * Returns the approved versions that remain when a new switch is added. This is the rule `replacesSwitches`.
  *
  * The new switch replaces any that would start at its height or later. It also replaces the switch just before it, if
  * that one is to the same version and code and can still be cancelled. This is how a vote postpones a switch. An
@@ -45,7 +45,7 @@ function switched(ctx: MethodContext, known: VersionsRecord, proposal: number, c
   const earliest = firstHeight(ctx)
   if (change.kind === 'cancel-switch') return known.filter(({ from }) => from < earliest)
   const next = { version: change.version, code: change.code, from: Math.max(change.from, earliest), proposal }
-  const replaces = compareVersions((ctx as Call).version, '2.4.0') >= 0 && known.at(-1)?.proposal !== proposal
+  const replaces = hasRule((ctx as Call).version, 'replacesSwitches') && known.at(-1)?.proposal !== proposal
   return [...(replaces ? versionsBefore(known, next, earliest) : known), next]
 }
 

@@ -1,11 +1,12 @@
 import { observerId } from '../../../protocol/types/observer.ts'
 import { Name } from '../../engine/argument-types.ts'
+import type { Call } from '../../engine/call.ts'
 import type { MethodContext } from '../../engine/contract.ts'
 import { explain } from '../../engine/schema.ts'
 import { object } from '../../engine/type.ts'
 import { PeerId } from '../arguments.ts'
-import { runsOlder } from '../organizations/way-back.ts'
 import { type Change, type ReplicaRecord, register, views } from '../records.ts'
+import { hasRule } from '../versions.ts'
 import { disconnected, type ObserverChange, type ObserverRecord, observerChangeOf, observerList } from './records.ts'
 
 /**
@@ -17,11 +18,11 @@ export const OBSERVERS_MAX = 64
 const Addition = object({ addObserver: object({ organization: Name, peerId: PeerId }) })
 const Removal = object({ removeObserver: object({ peerId: PeerId }) })
 
-/**
- * Returns the observer vote in a change, if any. Versions before 2.5.0 treat it as a settings change, and refuse it.
- */
+const admitsObservers = (ctx: MethodContext): boolean => hasRule((ctx as Call).version, 'admitsObservers')
+
+/** Returns the observer vote in a change, if any. A version without observers refuses it as a settings change. */
 export const observerVote = (ctx: MethodContext, change: Change): ObserverChange | undefined =>
-  runsOlder(ctx) ? undefined : observerChangeOf(change)
+  admitsObservers(ctx) ? observerChangeOf(change) : undefined
 
 export const voteProblem = (vote: ObserverChange): string | undefined =>
   explain('addObserver' in vote ? Addition : Removal, vote)
@@ -87,7 +88,7 @@ function changedObservers(
 
 /** Applies an approved proposal's effects on observers. The proposal must have passed `observersProblem`. */
 export function applyToObservers(ctx: MethodContext, proposal: number, changes: readonly Change[]): void {
-  if (runsOlder(ctx)) return
+  if (!admitsObservers(ctx)) return
   const before = observerList.get(ctx.state)
   const after = changedObservers(before, changes, proposal)
   if (after !== before && before.length + after.length > 0) observerList.set(ctx.state, after)

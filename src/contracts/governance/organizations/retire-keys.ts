@@ -3,19 +3,16 @@ import { Name } from '../../engine/argument-types.ts'
 import { announce } from '../../engine/audit.ts'
 import { defineMethod, type MethodContext } from '../../engine/contract.ts'
 import { object, Type } from '../../engine/type.ts'
+import { when } from '../../engine/version-table.ts'
 import { ProposalId } from '../arguments.ts'
-import { RETIRED_PER_CALL_MAX, takeovers } from '../code/records.ts'
-import { electorate, newestView } from '../proposals/decide.ts'
+import { close, electorate, newestView } from '../proposals/decide.ts'
+import { proposals } from '../records.ts'
+import type { Rules } from '../versions.ts'
+import { RETIRED_PER_CALL_MAX, takeovers } from './records.ts'
 import { completeTakeover, retireMembers, setTakeover } from './takeover.ts'
+import { openProposals } from './way-back.ts'
 
-/**
- * Defines the `retireKeys` method.
- * @param events additional events that `onReplaced` emits after the new admin has taken over
- */
-export const retireKeysWith = (
-  events: readonly string[] = [],
-  onReplaced?: (ctx: MethodContext, organization: string) => void,
-) =>
+export const retireKeys = (rules: Rules) =>
   defineMethod({
     summary:
       'Retires the members of an organization whose takeover is due, and installs the new admin once none are left. Replicas call this automatically. `isLast` confirms that the caller found no more members.',
@@ -26,7 +23,11 @@ export const retireKeysWith = (
       isLast: Type.Boolean(),
     }),
     roles: 'any',
-    events: ['governance/keys-retired', 'governance/admin-replaced', ...events],
+    events: [
+      'governance/keys-retired',
+      'governance/admin-replaced',
+      ...when(rules.clearsStolenVotes, 'governance/closed'),
+    ],
     refusals: ['governance/not-due', 'governance/no-vote'],
     handler(ctx, { organization, proposal, members, isLast }) {
       const { organization: caller, member, mode } = ctx.caller
@@ -42,7 +43,24 @@ export const retireKeysWith = (
       const takeover = confirms ? { ...known, confirmations: [...known.confirmations, caller] } : known
       if (confirms) setTakeover(ctx, organization, takeover)
       const isReplaced = completeTakeover(ctx, takeover, voters)
-      if (isReplaced) onReplaced?.(ctx, organization)
+      if (isReplaced && rules.clearsStolenVotes) clearOpen(ctx, organization)
       return { retired: retired.length, isReplaced }
     },
   })
+
+/**
+ * Withdraws the organization's open proposals and removes its votes from other open proposals, because they may have
+ * been signed with a stolen key.
+ */
+function clearOpen(ctx: MethodContext, organization: string): void {
+  const others = (names: readonly string[]): readonly string[] => names.filter((name) => name !== organization)
+  for (const proposal of openProposals(ctx)) {
+    const { id, approvals, rejections } = proposal
+    if (proposal.organization === organization) {
+      close(ctx, { ...proposal, status: 'withdrawn' })
+      announce(ctx, 'governance/closed', { proposal: id, status: 'withdrawn' })
+    } else if (approvals.includes(organization) || rejections.includes(organization)) {
+      proposals.set(ctx.state, id, { ...proposal, approvals: others(approvals), rejections: others(rejections) })
+    }
+  }
+}

@@ -3,9 +3,9 @@ import { quorumOf } from '../../../protocol/types/quorum.ts'
 import { announce } from '../../engine/audit.ts'
 import type { MethodContext } from '../../engine/contract.ts'
 import { keyProblem, memberEntries, memberKeys, members, organizations } from '../../identity/model.ts'
-import { type Takeover, takeovers } from '../code/records.ts'
 import type { Change } from '../records.ts'
 import { isSignedBy, releaseKey } from './possession.ts'
+import { type Takeover, takeovers } from './records.ts'
 
 /**
  * Takeovers: a vote gives an organization a new admin, because its admin keys are lost or stolen. Approval freezes the

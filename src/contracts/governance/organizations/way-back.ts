@@ -1,7 +1,5 @@
 import type { Call } from '../../engine/call.ts'
 import type { MethodContext } from '../../engine/contract.ts'
-import { compareVersions } from '../../engine/next-version.ts'
-import { takeovers } from '../code/records.ts'
 import {
   type ApprovedVersion,
   type Change,
@@ -12,6 +10,8 @@ import {
   register,
   type VersionsRecord,
 } from '../records.ts'
+import { hasRule } from '../versions.ts'
+import { takeovers } from './records.ts'
 
 /**
  * From version 2.5.0 on, a takeover and a switch to an older governance version cannot be pending at the same time.
@@ -20,10 +20,7 @@ import {
  * height will be reached.
  */
 
-const isOlder = (version: string): boolean => compareVersions(version, '2.5.0') < 0
-
-/** Returns whether the call runs a version before 2.5.0. */
-export const runsOlder = (ctx: MethodContext): boolean => isOlder((ctx as Call).version)
+const isOlder = (version: string): boolean => !hasRule(version, 'guardsWayBack')
 
 const switchesBack = (change: Change): boolean =>
   change.kind === 'contract' && change.contract === GOVERNANCE && isOlder(change.version)
@@ -35,7 +32,7 @@ const takesOver = ({ kind }: Change): boolean => kind === 'replace-admin'
  * the call already runs such a version.
  */
 function switchBack(ctx: MethodContext, versions: VersionsRecord | undefined): ApprovedVersion | undefined {
-  if (runsOlder(ctx)) return undefined
+  if (isOlder((ctx as Call).version)) return undefined
   const approved = versions ?? contractVersions.get(ctx.state, GOVERNANCE) ?? []
   return approved.find(({ version, from }) => from > ctx.height && isOlder(version))
 }

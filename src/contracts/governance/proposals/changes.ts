@@ -33,17 +33,8 @@ import {
 } from '../records.ts'
 import { changedBounds, changedReplicas, nextView } from '../views/change-view.ts'
 
-export type ChangeRefusal =
-  | 'governance/bad-key'
-  | 'governance/key-used'
-  | 'governance/unknown-organization'
-  | 'governance/organization-known'
-  | 'governance/runs-a-replica'
-  | 'governance/no-view'
-  | 'governance/bad-parameters'
-  | 'governance/bad-version'
-
-export const CHANGE_REFUSALS: readonly ChangeRefusal[] = [
+/** The refusals that changes can cause in every version. */
+export const CHANGE_REFUSALS = [
   'governance/bad-key',
   'governance/key-used',
   'governance/unknown-organization',
@@ -52,13 +43,12 @@ export const CHANGE_REFUSALS: readonly ChangeRefusal[] = [
   'governance/no-view',
   'governance/bad-parameters',
   'governance/bad-version',
-]
+] as const
 
-/** Refusals of the changes that version 2.4.0 adds. */
-export type LaterRefusal = 'governance/bad-deployment' | 'governance/bad-takeover'
+type ChangeRefusal = (typeof CHANGE_REFUSALS)[number] | 'governance/bad-deployment' | 'governance/bad-takeover'
 
 export interface ChangeProblem {
-  readonly code: ChangeRefusal | LaterRefusal
+  readonly code: ChangeRefusal
   readonly detail: string
 }
 
@@ -95,7 +85,7 @@ export function changesProblem(
     if (found !== undefined) return found
   }
   const stranded = wayBackProblem(ctx, changes, soFar.versions.get(GOVERNANCE))
-  if (stranded !== undefined) return { code: 'governance/bad-takeover', detail: stranded }
+  if (stranded !== undefined) return problem('governance/bad-takeover', stranded)
   const outcome = changedReplicas(replicas, changes)
   if ('problem' in outcome) return problem('governance/no-view', outcome.problem)
   const ofObservers = observersProblem(ctx, changes, outcome.replicas)
@@ -150,13 +140,13 @@ function changeProblem(ctx: Context, change: Change, soFar: SoFar): ChangeProble
         return unknownOrganization(change.organization)
       const detail = takeoverProblem(ctx, change, soFar.takenOver)
       soFar.takenOver.push(change.organization)
-      return detail === undefined ? undefined : { code: 'governance/bad-takeover', detail }
+      return detail === undefined ? undefined : problem('governance/bad-takeover', detail)
     }
     case 'code':
     case 'retire': {
       const detail = deployProblem(ctx, change, [...soFar.deployed, ...soFar.versions.keys()])
       soFar.deployed.push(change.contract)
-      return detail === undefined ? undefined : { code: 'governance/bad-deployment', detail }
+      return detail === undefined ? undefined : problem('governance/bad-deployment', detail)
     }
   }
 }

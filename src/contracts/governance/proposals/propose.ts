@@ -2,7 +2,8 @@ import { Time } from '../../engine/argument-types.ts'
 import { announce } from '../../engine/audit.ts'
 import { defineMethod, type MethodContext } from '../../engine/contract.ts'
 import { object, Type } from '../../engine/type.ts'
-import { ChangeArgument, type DeployingChangeArgument } from '../arguments.ts'
+import { when } from '../../engine/version-table.ts'
+import { CHANGES_MAX, changeArgument } from '../arguments.ts'
 import {
   asJson,
   type Change,
@@ -12,14 +13,10 @@ import {
   type RegisterRecord,
   register,
 } from '../records.ts'
-import { CHANGE_REFUSALS, type ChangeRefusal, changesProblem, type LaterRefusal, readParameters } from './changes.ts'
+import type { Rules } from '../versions.ts'
+import { CHANGE_REFUSALS, changesProblem, readParameters } from './changes.ts'
 import { electorate, newestView, setCandidates } from './decide.ts'
 
-/**
- * Maximum number of changes per proposal.
- * @limit changes. Beyond the limit: `runtime/invalid-arguments`
- */
-export const CHANGES_MAX = 8
 /**
  * Maximum number of open proposals per organization.
  * @limit proposals. Beyond the limit: `governance/too-many-open`
@@ -51,23 +48,25 @@ export const PROPOSAL_DURATION_MAX_MS = 90 * 24 * 3_600_000
 
 type Context = MethodContext<string, string>
 
-export const proposeWith = <const More extends LaterRefusal = never>(
-  Changes: typeof DeployingChangeArgument,
-  more: readonly More[] = [],
-) =>
+export const propose = (rules: Rules) =>
   defineMethod({
     summary:
       'Proposes changes to replicas, organizations, proposal bounds, or contract settings and versions. They are applied atomically.',
     args: object({
       title: Type.String({ minLength: 1, maxLength: 200 }),
-      changes: Type.Array(Changes, { minItems: 1, maxItems: CHANGES_MAX }),
+      changes: Type.Array(changeArgument(rules), { minItems: 1, maxItems: CHANGES_MAX }),
       expiresMs: Time,
     }),
     roles: 'any',
     kinds: ['admin'],
     signed: true,
     events: ['governance/proposed'],
-    refusals: [...CHANGE_REFUSALS, 'governance/bad-expiry', 'governance/too-many-open', ...more],
+    refusals: [
+      ...CHANGE_REFUSALS,
+      'governance/bad-expiry',
+      'governance/too-many-open',
+      ...when(rules.deploysAndTakesOver, 'governance/bad-deployment', 'governance/bad-takeover'),
+    ],
     handler(ctx, { title, changes: given, expiresMs }) {
       const { organization } = ctx.caller
       if (expiresMs <= ctx.timeMs || expiresMs > ctx.timeMs + PROPOSAL_DURATION_MAX_MS) {
@@ -81,9 +80,7 @@ export const proposeWith = <const More extends LaterRefusal = never>(
       const changes: Change[] = given.map((change): Change => {
         if (change.kind === 'parameters') {
           const read = readParameters(change.values)
-          return 'code' in read
-            ? ctx.refuse(read.code as ChangeRefusal, read.detail)
-            : { ...change, values: read.values }
+          return 'code' in read ? ctx.refuse(read.code, read.detail) : { ...change, values: read.values }
         }
         if (change.kind !== 'add') return change
         const { kind, ...replica } = change
@@ -91,9 +88,7 @@ export const proposeWith = <const More extends LaterRefusal = never>(
         return { kind, replica: { id: replicas - 1, ...replica } }
       })
       const problem = changesProblem(ctx, changes, newestView(ctx).replicas)
-      // The cast is safe: a contract version that accepts changes which can cause a `LaterRefusal` also declares that
-      // refusal in `more`.
-      if (problem !== undefined) return ctx.refuse(problem.code as ChangeRefusal, problem.detail)
+      if (problem !== undefined) return ctx.refuse(problem.code, problem.detail)
       const id = known.proposals
       const proposed = { height: ctx.height, timeMs: ctx.timeMs }
       const proposal: ProposalRecord = {
@@ -116,8 +111,6 @@ export const proposeWith = <const More extends LaterRefusal = never>(
       return { proposal: id, replicas: added }
     },
   })
-
-export const propose = proposeWith(ChangeArgument)
 
 /**
  * Returns the reason why the caller cannot open another proposal, or `undefined` if it can.
