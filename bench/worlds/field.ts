@@ -1,7 +1,7 @@
 import { toHex, utf8 } from '../../src/base/bytes.ts'
 import { nativeSuite } from '../../src/base/crypto/native.ts'
 import { DAY_MS } from '../../src/base/units.ts'
-import { fuel } from '../../src/contracts/fuel/contract.ts'
+import { FUEL_VERSIONS } from '../../src/contracts/fuel/index.ts'
 import { type DispenserFinding, type FindingsRecord, OPEN_REFUELS_MAX } from '../../src/contracts/fuel/model.ts'
 import { identity } from '../../src/contracts/identity/index.ts'
 import { pki } from '../../src/contracts/pki/contract.ts'
@@ -31,7 +31,7 @@ const ORGANIZATIONS: Organizations = [
 
 /** The fuel contract of one network, with its state in memory. */
 export class Field {
-  readonly #ledger = new MemoryLedger([fuel, identity, pki], fuel.version, ORGANIZATIONS)
+  readonly #ledger = new MemoryLedger([...FUEL_VERSIONS, identity, pki], '1.0.0', ORGANIZATIONS)
   readonly #world: World
   readonly #sequences: number[]
   /** Number of accepted readings per dispenser. */

@@ -2,8 +2,6 @@ import { expectTypeOf, it } from 'vitest'
 import { type Contract, defineMethod, type Json, type Method, type Query } from '../../src/contracts/engine/contract.ts'
 import { object } from '../../src/contracts/engine/type.ts'
 import type { fuel } from '../../src/contracts/fuel/contract.ts'
-import type { changes as fuel11 } from '../../src/contracts/fuel/v1-1/contract.ts'
-import type { changes as fuel13 } from '../../src/contracts/fuel/v1-3/contract.ts'
 import type { BuiltInCalls } from '../../src/contracts/generated/calls.ts'
 import type { governance } from '../../src/contracts/governance/contract.ts'
 import type { identity } from '../../src/contracts/identity/index.ts'
@@ -27,7 +25,7 @@ type Calls = Record<'methods' | 'queries', object>
 type Changed<C extends Calls, N extends Calls> = { [K in keyof Calls]: Omit<C[K], keyof N[K]> & N[K] }
 
 interface Contracts {
-  readonly fuel: Changed<Changed<typeof fuel, typeof fuel11>, typeof fuel13>
+  readonly fuel: ReturnType<typeof fuel>
   readonly governance: ReturnType<typeof governance>
   readonly identity: typeof identity
   readonly logbook: typeof logbook

@@ -8,7 +8,7 @@ import type {
   StationEvidence,
   StationRegister,
 } from '../../../src/contracts/fuel/model.ts'
-import { failedUntilMs, judged } from '../../../src/contracts/fuel/model.ts'
+import { failedUntilMs, judgedWithPumps } from '../../../src/contracts/fuel/model.ts'
 import { withFilters } from '../address.ts'
 import { isoTime } from '../csv.ts'
 import { formatDate, withFuelCoverage } from '../format.ts'
@@ -67,7 +67,7 @@ async function stationsIn({ region, surveyed }: StationRegister, isWhole: boolea
   const isPartial = !complete || (last !== undefined && needsAttention(last)) || stations.some(hiddenPumps)
   if (!(isPartial && isWhole)) return { rows: stations, isPartial }
   const evidence = allValues<StationEvidence>(`fuel/station-evidence/${region}/`)
-  return { rows: await Array.fromAsync(evidence, (it) => judged(it, args.timeMs)), isPartial: false }
+  return { rows: await Array.fromAsync(evidence, (it) => judgedWithPumps(it, args.timeMs)), isPartial: false }
 }
 
 type Suspect = RankedDispenser & { readonly region: string }

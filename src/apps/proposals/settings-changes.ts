@@ -1,6 +1,5 @@
 import type { Json } from '../../contracts/engine/contract.ts'
-import { settings as fuel } from '../../contracts/fuel/model.ts'
-import { settings as fuel11 } from '../../contracts/fuel/surveys/settings.ts'
+import { settings as fuel, settingsWithSurveys } from '../../contracts/fuel/model.ts'
 import { type Phrase, phrase } from './phrases.ts'
 
 /**
@@ -9,7 +8,7 @@ import { type Phrase, phrase } from './phrases.ts'
  */
 const DEFAULTS: readonly (readonly [contract: string, versions: readonly string[], defaults: Json])[] = [
   ['fuel', ['1.0.0'], fuel.defaults],
-  ['fuel', ['1.1.0', '1.2.0', '1.3.0'], fuel11.defaults],
+  ['fuel', ['1.1.0', '1.2.0', '1.3.0'], settingsWithSurveys.defaults],
   ['governance', ['2.5.0'], { dailyBytesMax: 0 }],
   ['measuring', ['1.2.0'], { attestersMin: 1 }],
   ['measuring', ['1.3.0', '1.4.0', '1.5.0'], { attestersMin: 1, independentAttester: false }],

@@ -1,52 +1,69 @@
-import type { Contract } from '../engine/contract.ts'
+import { type Definition, when } from '../engine/version-table.ts'
+import { IDENTITY } from '../identity/model.ts'
 import { analyse } from './analysis/analyse.ts'
+import { ranking, verdict } from './analysis/queries.ts'
 import { inspect } from './dispensers/inspect.ts'
-import { queries } from './dispensers/queries.ts'
-import {
-  openRegion,
-  registerDispenser,
-  registerStation,
-  registerVehicle,
-  rotateKey,
-  withdrawDispenser,
-} from './dispensers/register.ts'
-import { commit, declare, reveal } from './refuels/refuel.ts'
+import { dispenser, parameters, region, station } from './dispensers/queries.ts'
+import { openRegion, registerDispenser, registerStation, withdrawDispenser } from './dispensers/register.ts'
+import { events } from './events.ts'
+import { commit, declare, refuel, reveal } from './refuels/refuel.ts'
+import { registerVehicle, rotateKey, vehicle } from './refuels/vehicles.ts'
 import { refusals } from './refusals.ts'
+import * as retiredMethods from './retired/methods.ts'
+import * as retiredQueries from './retired/queries.ts'
 import { settings } from './settings.ts'
+import { inspectStation } from './stations/inspect.ts'
+import { listStations } from './stations/list.ts'
+import { listedStations, stationVerdict } from './stations/queries.ts'
+import { stationRanking } from './stations/ranking.ts'
+import { reportSurvey, survey, withdrawResults } from './surveys/report.ts'
+import { settingsWithSurveys } from './surveys/settings.ts'
+import type { Rules } from './versions.ts'
 
 /**
  * Field surveillance of fuel dispensers. Vehicles measure the fuel that they receive, dispensers declare the volume
  * that they sold, and over many vehicles the noise averages out. docs/explanation/contracts/fuel.md describes the
  * method and its limits.
  */
-export const fuel = {
-  name: 'fuel',
-  version: '1.0.0',
-  summary: 'Field surveillance of fuel dispensers, using the vehicles that refuel at them.',
-  reads: ['pki'],
-  events: {
-    'fuel/registered': 'An organization registered a region, station, dispenser or vehicle.',
-    'fuel/status-changed': 'A dispenser was condemned, returned to service, or withdrawn.',
-    'fuel/key-rotated': 'A vehicle has a new pseudonym key.',
-    'fuel/refuelled': 'A refuel was settled: the declared volume, the measured volume, and whether it counts.',
-    'fuel/inspected': 'The result of an on-site inspection, and whether it cleared or confirmed a suspicion.',
-    'fuel/analysed': 'A region was analysed: number of readings, noise, share of fraud, number of suspects.',
-    'fuel/verdict-changed': 'Dispensers whose verdict changed since the previous analysis.',
-  },
-  refusals,
-  methods: {
-    openRegion,
-    registerStation,
-    registerDispenser,
-    withdrawDispenser,
-    registerVehicle,
-    rotateKey,
-    commit,
-    declare,
-    reveal,
-    inspect,
-    analyse,
-  },
-  queries,
-  settings,
-} satisfies Contract<keyof typeof refusals>
+export const fuel = (rules: Rules) => {
+  const orRetired = <T>(today: T, retired: NoInfer<T>): T => (rules.keepsDossiers ? today : retired)
+  return {
+    name: 'fuel',
+    summary: "Monitors fuel stations using fleets' statements, and dispensers using the vehicles that refuel at them.",
+    reads: ['pki', ...when(rules.takesSurveys, IDENTITY)],
+    events,
+    refusals,
+    methods: {
+      openRegion,
+      registerStation,
+      registerDispenser,
+      withdrawDispenser,
+      registerVehicle,
+      rotateKey,
+      commit,
+      declare,
+      reveal,
+      inspect,
+      analyse,
+      listStations: orRetired(listStations(rules), retiredMethods.listStations),
+      reportSurvey: orRetired(reportSurvey(rules), retiredMethods.reportSurvey),
+      withdrawResults: orRetired(withdrawResults(rules), retiredMethods.withdrawResults),
+      inspectStation: orRetired(inspectStation(rules), retiredMethods.inspectStation),
+    },
+    queries: {
+      verdict,
+      ranking,
+      dispenser,
+      vehicle,
+      station,
+      refuel,
+      region,
+      parameters,
+      stationRanking: orRetired(stationRanking(rules), retiredQueries.stationRanking),
+      stationVerdict: orRetired(stationVerdict(rules), retiredQueries.stationVerdict),
+      listedStations,
+      survey,
+    },
+    settings: rules.takesSurveys ? settingsWithSurveys : settings,
+  } satisfies Definition<keyof typeof refusals>
+}

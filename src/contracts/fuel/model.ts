@@ -6,7 +6,7 @@ export { lnRatioPpm } from './analysis/statistics/integers.ts'
 export type { Anchor } from './analysis/statistics/level.ts'
 export type { Readings } from './analysis/statistics/readings.ts'
 export { Id } from './arguments.ts'
-export { isAccusing, isFlagged, judged, judgePumps, type PumpEvidence } from './pumps/judge.ts'
+export { isAccusing, isFlagged, judgedWithPumps, judgePumps, type PumpEvidence } from './pumps/judge.ts'
 export { PUMPS_MAX } from './pumps/limits.ts'
 export {
   type AnalysisRecord,
@@ -32,14 +32,14 @@ export {
 export { type Counting, readingsOf } from './refuels/reading.ts'
 export { isCommitSigned, judgeDeclaration } from './refuels/tasks.ts'
 export { settings } from './settings.ts'
-export { LISTING_LENGTHS_MAX } from './stations/arguments.ts'
-export { evidenceWithRecent, failedUntilMs, figuresOf, judgeStation, periodOf, unexpired } from './stations/judge.ts'
-export { LISTED_STATIONS_MAX } from './stations/list.ts'
-export type { JudgedStation } from './stations/queries.ts'
+export { LISTED_STATIONS_MAX, LISTING_LENGTHS_MAX } from './stations/arguments.ts'
+export { failedUntilMs, figuresOf, judgeStation, periodOf, unexpired } from './stations/judge.ts'
+export type { JudgedStation, StationAnswer } from './stations/records.ts'
 export {
   type EarlierFinding,
   type FormerOwner,
   type FuelProduct,
+  type Judged,
   type JudgedPump,
   listings,
   type PumpInspection,
@@ -60,6 +60,7 @@ export {
   stationEvidence,
   surveys,
 } from './stations/records.ts'
+export { REPORTED_RESULTS_MAX, RESULT_PPM_MAX, RESULT_VEHICLES_MIN } from './surveys/arguments.ts'
 export {
   MONTH_PATTERN,
   monthNumber,
@@ -68,8 +69,7 @@ export {
   PERIOD_MONTHS_MIN,
   periodProblem,
 } from './surveys/months.ts'
-export { evidenceOf, type Judged, lnMilli, standingOf, URGENCY } from './surveys/odds.ts'
-export { digestAfter, REPORTED_RESULTS_MAX, RESULT_PPM_MAX, RESULT_VEHICLES_MIN } from './surveys/report.ts'
-export { SURVEY_RULES, type SurveyRules } from './surveys/settings.ts'
-export { blindPpm, sinceMsOf, standingBeside } from './surveys/standing.ts'
-export type { StationAnswer } from './v1-3/queries.ts'
+export { evidenceOf, evidenceWithRecent, lnMilli, URGENCY } from './surveys/odds.ts'
+export { digestAfter } from './surveys/receive.ts'
+export { SURVEY_RULES, type SurveyRules, settingsWithSurveys } from './surveys/settings.ts'
+export { blindPpm, sinceMsOf, standingBeside, standingOf } from './surveys/standing.ts'

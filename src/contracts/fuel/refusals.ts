@@ -122,4 +122,41 @@ export const refusals = {
     title: 'The region has not been analysed yet',
     remedy: 'Analyse the region with `analyse`.',
   },
+  'fuel/unknown-register': {
+    title: 'No authority has listed stations in this region',
+    remedy: 'Check the region with `etalon fuel ranking`, or have an authority run `etalon fuel import`.',
+  },
+  'fuel/foreign-register': {
+    title: "Another authority maintains this region's station list",
+    remedy: 'Ask the authority named in the detail to update it, or choose another region.',
+  },
+  'fuel/unlisted-station': {
+    title: 'No authority has listed a station with this id',
+    remedy: 'Write the id as REGION/ID, or have the authority list the station.',
+  },
+  'fuel/bad-period': {
+    title: 'A report must cover 3 to 12 whole past months, and be no older than the `lifeMonths` setting',
+    remedy: 'Choose another period, or use a newer statement.',
+  },
+  'fuel/survey-mismatch': {
+    title: 'The results do not continue the report with this id',
+    remedy: 'Read the report with `etalon query fuel survey`, and resume after the results already received.',
+  },
+  'fuel/unknown-survey': {
+    title: 'The organization has no report with this id',
+    remedy: 'Check the organization and the id. The report may never have been submitted.',
+  },
+  'fuel/no-result': {
+    title: 'The organization has no current result at the station',
+    remedy: 'Check the id with `etalon fuel verdict`. The result may have expired.',
+  },
+  'fuel/bad-date': {
+    title: 'The inspection date is in the future, or before the last inspection',
+    remedy:
+      'Check the date against the last inspection in `etalon fuel verdict`. Enter inspections in chronological order.',
+  },
+  'fuel/duplicate-pump': {
+    title: 'A result names the same pump twice',
+    remedy: 'Report each pump once per station and product.',
+  },
 } as const satisfies Refusals

@@ -24,9 +24,13 @@ import type {
   VehicleRecord,
 } from '../fuel/records.ts'
 import type { Counting } from '../fuel/refuels/reading.ts'
-import type { JudgedStation } from '../fuel/stations/queries.ts'
-import type { StationListing, StationRegister, SurveyRecord } from '../fuel/stations/records.ts'
-import type { StationAnswer } from '../fuel/v1-3/queries.ts'
+import type {
+  JudgedStation,
+  StationAnswer,
+  StationListing,
+  StationRegister,
+  SurveyRecord,
+} from '../fuel/stations/records.ts'
 import type { Deployment } from '../governance/code/records.ts'
 import type { ObserverRecord } from '../governance/observers/records.ts'
 import type {

@@ -4,8 +4,8 @@ import { registerText } from '../../../src/apps/fuel/invented/statements.ts'
 import { monthOf } from '../../../src/apps/fuel/surveys/period.ts'
 import { readReportFile, surveyIdOf } from '../../../src/apps/fuel/surveys/report-file.ts'
 import { Random } from '../../../src/base/random.ts'
-import { fuel13 } from '../../../src/contracts/fuel/v1-3/contract.ts'
 import { BUILT_IN_CONTRACTS, type ReportedResult } from '../../../src/contracts/index.ts'
+import { fuelOf } from '../../contracts/fuel/survey-chain.ts'
 import { RealNetwork } from '../../support/real-network.ts'
 import { monthsAgoMs, SHORT, STATIONS, statement } from '../../support/statements.ts'
 import { inProcess, lastJson, temporaryFolder } from '../support.ts'
@@ -85,7 +85,7 @@ it('two fleets make a pump a suspect, an inspection resets it, and every report 
 })
 
 it("a network on fuel 1.2.0 gets the stations' results with a notice, and refuses --pump", async () => {
-  const { by, report, verdict } = await town(BUILT_IN_CONTRACTS.filter((it) => it !== fuel13))
+  const { by, report, verdict } = await town(BUILT_IN_CONTRACTS.filter((it) => it !== fuelOf('1.3.0')))
   const path = pumpStatement(2)
   const sent = await report('nmi', path, '--submit', '--out', at('old.json'), '--json')
   expect(sent.stderr).toContain('has not switched to fuel 1.3.0')

@@ -1,6 +1,14 @@
-import { BUILT_IN_CONTRACTS, foundingVersions, type JudgedStation } from '../../../src/contracts/index.ts'
+import { FUEL_VERSIONS } from '../../../src/contracts/fuel/index.ts'
+import {
+  BUILT_IN_CONTRACTS,
+  type Contract,
+  foundingVersions,
+  type JudgedStation,
+} from '../../../src/contracts/index.ts'
 import type { Role } from '../../../src/protocol/types/index.ts'
 import { Chain, genesisOf, hashOf, keyOf, type Result, VIEW } from '../support.ts'
+
+export const fuelOf = (version: string) => FUEL_VERSIONS.find((it) => it.version === version) as Contract
 
 export const FLEETS = ['bus', 'cab', 'post', 'taxi', 'van'] as const
 

@@ -8,7 +8,7 @@ import type {
   StationEvidence,
   SurveyResult,
 } from '../../../contracts/fuel/model.ts'
-import { judged } from '../../../contracts/fuel/model.ts'
+import { judgedWithPumps } from '../../../contracts/fuel/model.ts'
 import type { TimeMs } from '../../../protocol/types/index.ts'
 
 /** Extracts the verdict from a state file written by `etalon fuel verdict --out`. */
@@ -51,7 +51,7 @@ export const withMark = (file: string, position: number): string => `${file.trim
 const markedPosition = (file: string): number => file.slice(file.trimEnd().length).split('\t').length - 2
 
 function withResults(evidence: StationEvidence, timeMs: TimeMs): StationWithResults {
-  const station = judged(evidence, timeMs)
+  const station = judgedWithPumps(evidence, timeMs)
   const { results, pumpResults = [] } = evidence
   const ofPumps = (station.pumps ?? []).flatMap(({ pump }) => pumpResults.filter((it) => it.pump === pump))
   return { ...station, results, pumpResults: ofPumps }

@@ -12,8 +12,6 @@ import {
   type FindingsRecord,
   findingGroups,
   type HeadRecord,
-  heads,
-  NO_READINGS,
   READING_WIDTH,
   type ReadingList,
   type RegionRecord,
@@ -21,7 +19,7 @@ import {
   regions,
   rosters,
 } from '../records.ts'
-import { readingsOf } from '../refuels/reading.ts'
+import { headOf, readingsOf } from '../refuels/reading.ts'
 import { limitsOf, type Settings } from '../settings.ts'
 import { judge, type Suspect } from './judge.ts'
 import { lnRatioPpm } from './statistics/integers.ts'
@@ -89,7 +87,7 @@ function gather(state: StateView, region: RegionRecord): Gathered[] {
     for (const id of rosters.get(state, [region.region, number]) ?? []) {
       const dispenser = dispensers.get(state, id)
       if (dispenser === undefined) continue
-      const head = heads.get(state, id) ?? NO_READINGS
+      const head = headOf(state, id)
       const lists = readingsOf(state, id, head)
       gathered.push({ dispenser, head, lists, before: undefined })
     }

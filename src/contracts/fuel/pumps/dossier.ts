@@ -1,19 +1,16 @@
+import type { TimeMs } from '../../../protocol/types/index.ts'
 import { STATE_VALUE_LENGTH_MAX } from '../../engine/block-state.ts'
-import { isExpelled } from '../retired/evidence.ts'
-import { type Annex, type Context, Dossier, isBetterPast, isOfFormer } from '../stations/dossier.ts'
+import type { Json, MethodContext } from '../../engine/contract.ts'
+import { lengthOf } from '../room.ts'
+import { isExpelled } from '../stations/evidence.ts'
 import { figuresOf, urgencyOf } from '../stations/judge.ts'
-import type { JudgedStation } from '../stations/queries.ts'
-import type {
-  PumpInspection,
-  PumpResult,
-  StationEvidence,
-  StationInspection,
-  StationListing,
-} from '../stations/records.ts'
-import { type Standing, sinceMsOf, startMsOf } from '../surveys/standing.ts'
+import type { PumpInspection, PumpResult, StationEvidence, StationInspection } from '../stations/records.ts'
+import { isBetterPast, isOfFormer, type Standing, sinceMsOf, startMsOf } from '../surveys/standing.ts'
 import { findingOf, resultsByPump } from './judge.ts'
 import { outlookJson, type PumpProspect, pumpOutlook } from './outlook.ts'
-import { keptInspections, keptResults, lengthOf } from './room.ts'
+import { keptInspections, keptResults } from './room.ts'
+
+type Context = MethodContext<never, 'fuel/pumps-judged'>
 
 /** Characters reserved for the names of the pumps' fields, and for what is added after they have been fitted. */
 const RESERVED_LENGTH = 128
@@ -21,27 +18,29 @@ const RESERVED_LENGTH = 128
 const seatOf = ({ organization, product, pump, past }: PumpResult): string =>
   `${organization} ${product} ${pump} ${past}`
 
-/** A working copy of one station's evidence, including its pumps. */
-export class PumpDossier extends Dossier {
-  readonly #ctx: Context<'fuel/pumps-judged'>
+/** The part of a station's dossier that concerns its pumps. The dossier passes its changes on after making them. */
+export class PumpDossier {
+  readonly #ctx: Context
+  readonly #station: { readonly evidence: StationEvidence }
   readonly #storedPumps: readonly string[]
   #outlook: readonly PumpProspect[] = []
+  #ranked: readonly PumpProspect[] = []
   #results: readonly PumpResult[]
   #inspections: readonly PumpInspection[]
 
-  constructor(ctx: Context<'fuel/pumps-judged'>, listing: StationListing) {
-    super(ctx, listing)
-    const { pumpResults = [], pumpInspections = [] } = this.evidence
+  constructor(ctx: Context, station: { readonly evidence: StationEvidence }) {
+    this.#station = station
+    const { pumpResults = [], pumpInspections = [] } = this.#station.evidence
     const expelled = [...new Set(pumpResults.map((it) => it.organization))].filter((it) => isExpelled(ctx, it))
     this.#ctx = ctx
-    this.#storedPumps = [...resultsByPump(this.evidence).keys()]
+    this.#storedPumps = [...resultsByPump(this.#station.evidence).keys()]
     this.#results = pumpResults.filter((it) => it.untilMs > ctx.timeMs && !expelled.includes(it.organization))
     this.#inspections = pumpInspections
   }
 
   /** Returns the last inspection that covered a pump. */
   inspectionOf(pump: string): StationInspection | null {
-    return this.#inspections.find((it) => it.pump === pump) ?? this.inspection
+    return this.#inspections.find((it) => it.pump === pump) ?? this.#station.evidence.inspection
   }
 
   /**
@@ -49,7 +48,7 @@ export class PumpDossier extends Dossier {
    * for the product, even if there are none.
    * @param standing the standing of the station's result
    */
-  addPumps(seat: Pick<PumpResult, 'organization' | 'product'>, pumps: readonly PumpResult[], standing: Standing): void {
+  add(seat: Pick<PumpResult, 'organization' | 'product'>, pumps: readonly PumpResult[], standing: Standing): void {
     if (standing === 'counts' || standing === 'copy') {
       const isReplaced = (it: PumpResult): boolean =>
         it.past === undefined && it.organization === seat.organization && it.product === seat.product
@@ -59,14 +58,21 @@ export class PumpDossier extends Dossier {
       this.#addPast('earlier', pumps)
     } else if (standing === 'before-sale') {
       // The stored results may be those of an even earlier owner, and two owners' results must not be combined.
-      const ofOwner = (it: PumpResult): boolean => isOfFormer(it, this.evidence)
+      const ofOwner = (it: PumpResult): boolean => isOfFormer(it, this.#station.evidence)
       if (this.#results.every((it) => it.past !== 'former' || ofOwner(it)))
         this.#addPast('former', pumps.filter(ofOwner))
     }
   }
 
-  /** Returns the standing of a result that `addPumps` was given, once the dossier has been saved. */
-  standingOf(result: PumpResult, ofStation: Standing): Standing {
+  /** Returns the figures and standing of each result that `add` was given, once the dossier has been saved. */
+  withStandings(results: readonly PumpResult[], ofStation: Standing): readonly Json[] {
+    return results.map((it) => {
+      const { organization: _, product: __, to: ___, untilMs: ____, among: _____, ...own } = it
+      return { ...own, standing: this.#standingOf(it, ofStation) }
+    })
+  }
+
+  #standingOf(result: PumpResult, ofStation: Standing): Standing {
     if (ofStation !== 'counts' && ofStation !== 'copy') return ofStation
     if (!this.#counts(result)) return 'before-inspection'
     if (!this.#results.includes(result)) return 'station-full'
@@ -75,28 +81,25 @@ export class PumpDossier extends Dossier {
     return this.#results.find(isSame) === result ? 'counts' : 'copy'
   }
 
-  override withdraw(organization: string): boolean {
+  withdraw(organization: string): boolean {
     const hadPumps = this.#results.some((it) => it.organization === organization)
     this.#results = this.#results.filter((it) => it.organization !== organization)
-    return super.withdraw(organization) || hadPumps
+    return hadPumps
   }
 
   /** Records an inspection of the whole station, which supersedes those of single pumps up to its date. */
-  override inspect(inspection: StationInspection): void {
-    super.inspect(inspection)
+  inspectAll(inspection: StationInspection): void {
     this.#inspections = this.#inspections.filter(({ at }) => at.timeMs > inspection.at.timeMs)
     this.#setAside()
   }
 
-  inspectPump(inspection: PumpInspection): void {
-    this.markSurveyed()
+  inspect(inspection: PumpInspection): void {
     this.#inspections = [inspection, ...this.#inspections.filter(({ pump }) => pump !== inspection.pump)]
     this.#setAside()
   }
 
   /** Keeps the pumps of one former owner: the outgoing one, unless the verdict against the stored one is more severe. */
-  override sell(before: StationListing): void {
-    super.sell(before)
+  sell(): void {
     const stored = this.#results.filter(({ past }) => past === 'former')
     const outgoing = this.#results.filter(({ past }) => past !== 'former')
     this.#results = []
@@ -104,18 +107,9 @@ export class PumpDossier extends Dossier {
     if (this.#urgencyIn(stored) < this.#urgencyIn(this.#results)) this.#results = stored
   }
 
-  override save(): JudgedStation {
-    const saved = super.save()
-    const known = new Set([...this.#storedPumps, ...resultsByPump(this.evidence).keys()])
-    if (known.size > 0) {
-      const outlook = outlookJson(this.#outlook, known, this.#ctx.timeMs)
-      this.#ctx.emit('fuel/pumps-judged', { station: saved.station, outlook })
-    }
-    return saved
-  }
-
-  protected override annex({ pumpResults: _, pumpInspections: __, ...station }: StationEvidence): Annex {
-    if (this.#results.length + this.#inspections.length === 0) return super.annex(station)
+  /** Replaces the pumps in a station's evidence by as many as fit in its state value, and predicts their verdicts. */
+  fitInto({ pumpResults: _, pumpInspections: __, ...station }: StationEvidence): StationEvidence {
+    if (this.#results.length + this.#inspections.length === 0) return station
     const room = STATE_VALUE_LENGTH_MAX - RESERVED_LENGTH - lengthOf(station)
     this.#inspections = keptInspections(this.#inspections, room)
     this.#results = keptResults(this.#results, station.rules, room - lengthOf(this.#inspections))
@@ -125,16 +119,31 @@ export class PumpDossier extends Dossier {
       ...(this.#inspections.length > 0 && { pumpInspections: this.#inspections }),
     }
     this.#outlook = pumpOutlook(evidence, this.#ctx.timeMs)
-    const ranked = this.#outlook.filter(({ rank }) => rank !== null)
-    return {
-      evidence,
-      times: ranked.flatMap(({ fromMs, untilMs }) => [fromMs, untilMs ?? fromMs]),
-      rankAt: (timeMs) => ranked.find((it) => it.fromMs <= timeMs && timeMs < (it.untilMs ?? timeMs + 1))?.rank ?? null,
-    }
+    this.#ranked = this.#outlook.filter(({ rank }) => rank !== null)
+    return evidence
+  }
+
+  /** The times at which `rankAt` changes. */
+  get rankTimes(): readonly TimeMs[] {
+    return this.#ranked.flatMap(({ fromMs, untilMs }) => [fromMs, untilMs ?? fromMs])
+  }
+
+  /** Returns the rank of the most urgent pump that `fitInto` has kept, or `null` if none is flagged. */
+  rankAt(timeMs: TimeMs): string | null {
+    return this.#ranked.find((it) => it.fromMs <= timeMs && timeMs < (it.untilMs ?? timeMs + 1))?.rank ?? null
+  }
+
+  /** Emits the verdicts that `fitInto` has predicted, if the station has or had any pumps. */
+  announce(): void {
+    const { evidence } = this.#station
+    const known = new Set([...this.#storedPumps, ...resultsByPump(evidence).keys()])
+    if (known.size === 0) return
+    const outlook = outlookJson(this.#outlook, known, this.#ctx.timeMs)
+    this.#ctx.emit('fuel/pumps-judged', { station: evidence.listing.station, outlook })
   }
 
   #counts({ pump, from }: PumpResult): boolean {
-    return startMsOf(from) > sinceMsOf({ ...this.evidence, inspection: this.inspectionOf(pump) })
+    return startMsOf(from) > sinceMsOf({ ...this.#station.evidence, inspection: this.inspectionOf(pump) })
   }
 
   #setAside(): void {
@@ -154,7 +163,7 @@ export class PumpDossier extends Dossier {
 
   #urgencyIn(results: readonly PumpResult[]): number {
     const findings = [...Map.groupBy(results, ({ pump }) => pump).values()].map((it) =>
-      findingOf(it, this.evidence.rules),
+      findingOf(it, this.#station.evidence.rules),
     )
     return Math.min(...[null, ...findings].map(urgencyOf))
   }

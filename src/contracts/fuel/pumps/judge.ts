@@ -1,7 +1,6 @@
 import type { TimeMs } from '../../../protocol/types/index.ts'
-import * as station from '../stations/judge.ts'
-import type { JudgedStation } from '../stations/queries.ts'
-import type { JudgedPump, PumpResult, StationEvidence, StationFinding } from '../stations/records.ts'
+import { figuresOf, judged, periodOf, rankOf, urgencyOf, withUncredited } from '../stations/judge.ts'
+import type { JudgedPump, JudgedStation, PumpResult, StationEvidence, StationFinding } from '../stations/records.ts'
 import { firstOf, judgeResults, lnMilli, sortKey } from '../surveys/odds.ts'
 
 /** Judges single pumps by the rules for stations, at odds that pay for the additional tests. */
@@ -22,7 +21,7 @@ function testsOf(results: readonly PumpResult[], leftOut: number): number {
 
 /** Keeps one of each set of results with identical figures. */
 const withoutCopies = (results: readonly PumpResult[]): readonly PumpResult[] =>
-  [...Map.groupBy(results, station.figuresOf).values()].map((same) => same[0] as PumpResult)
+  [...Map.groupBy(results, figuresOf).values()].map((same) => same[0] as PumpResult)
 
 /** Returns whether a result is a lead by itself. Only the number of pumps in its own report matters for that. */
 export const isAccusing = ({ evidenceMilli, among }: Pick<PumpResult, 'evidenceMilli' | 'among'>, odds: number) =>
@@ -32,9 +31,9 @@ export const isAccusing = ({ evidenceMilli, among }: Pick<PumpResult, 'evidenceM
 function judgeProduct(results: readonly PumpResult[], rules: Rules): StationFinding {
   const odds = rules.odds * testsOf(results, rules.leftOut)
   const originals = withoutCopies(results).map((it) => ({ ...it, survey: '' }))
-  const joint = { ...(judgeResults(originals, { ...rules, odds }) as StationFinding), ...station.periodOf(originals) }
+  const joint = { ...(judgeResults(originals, { ...rules, odds }) as StationFinding), ...periodOf(originals) }
   const isJoint = joint.stationVerdict === 'suspect' || joint.evidenceMilli >= lnMilli(odds)
-  return station.withUncredited(isJoint ? joint : byAccusers(joint, results, rules), originals, rules)
+  return withUncredited(isJoint ? joint : byAccusers(joint, results, rules), originals, rules)
 }
 
 /** Decides between `lead` and `inconclusive` if the combined odds are too low. */
@@ -46,7 +45,7 @@ function byAccusers(joint: StationFinding, results: readonly PumpResult[], rules
   return { ...joint, stationVerdict: 'lead', strongest, loneAccuser: another === undefined ? organization : null }
 }
 
-const keyOf = (finding: StationFinding): string => sortKey(station.urgencyOf(finding), finding)
+const keyOf = (finding: StationFinding): string => sortKey(urgencyOf(finding), finding)
 
 /** Judges results for one pump. Returns the finding for its worst product, or `null` if there are no results. */
 export function findingOf(results: readonly PumpResult[], rules: Rules): StationFinding | null {
@@ -95,10 +94,7 @@ export function resultsByPump({ pumpResults = [], pumpInspections = [] }: PumpEv
 export function pumpRankOf(pump: JudgedPump, ofStation: Pick<PumpEvidence, 'inspection'>, timeMs: TimeMs) {
   const { finding, earlier, former } = pump
   const inspection = pump.inspection ?? ofStation.inspection
-  return station.rankOf(
-    { finding, inspection, earlier: earlier && { finding: earlier }, former: { finding: former } },
-    timeMs,
-  )
+  return rankOf({ finding, inspection, earlier: earlier && { finding: earlier }, former: { finding: former } }, timeMs)
 }
 
 /** Returns whether there is a reason to look at a pump: an accusation, now or in the past, or a failed inspection. */
@@ -123,13 +119,13 @@ export function judgePumps(evidence: PumpEvidence, timeMs: TimeMs): readonly Jud
 }
 
 /** Judges a station and its pumps. The pumps never change the station's own verdict. */
-export const judged = (evidence: StationEvidence, timeMs: TimeMs): JudgedStation => ({
-  ...station.judged(evidence, timeMs),
+export const judgedWithPumps = (evidence: StationEvidence, timeMs: TimeMs): JudgedStation => ({
+  ...judged(evidence, timeMs),
   pumps: judgePumps(evidence, timeMs),
 })
 
 /** Returns a station's sort key: its own, or that of a flagged pump if that is more urgent. */
-export function rankOf(judgedStation: JudgedStation, timeMs: TimeMs): string | null {
-  const pumps = (judgedStation.pumps ?? []).filter(isFlagged).map((it) => pumpRankOf(it, judgedStation, timeMs))
-  return firstOf([station.rankOf(judgedStation, timeMs), ...pumps])
+export function rankWithPumps(station: JudgedStation, timeMs: TimeMs): string | null {
+  const pumps = (station.pumps ?? []).filter(isFlagged).map((it) => pumpRankOf(it, station, timeMs))
+  return firstOf([rankOf(station, timeMs), ...pumps])
 }

@@ -14,6 +14,3 @@ export const STATION_PUMP_RESULTS_MAX = 192
  * @limit pumps. Beyond the limit: The oldest inspection is dropped, passed ones first.
  */
 export const PUMP_INSPECTIONS_MAX = 32
-
-/** A pump's number: 1 to 999, without leading zeros. */
-export const PUMP_PATTERN = '^[1-9][0-9]{0,2}$'

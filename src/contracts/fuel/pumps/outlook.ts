@@ -1,9 +1,9 @@
 import type { TimeMs } from '../../../protocol/types/index.ts'
 import type { Json } from '../../engine/contract.ts'
+import { leading, ROWS_LENGTH_MAX } from '../room.ts'
 import { endsOf, failedUntilMs } from '../stations/judge.ts'
 import type { JudgedPump } from '../stations/records.ts'
 import { isFlagged, judgePump, type PumpEvidence, pumpRankOf, resultsByPump } from './judge.ts'
-import { leading, ROWS_LENGTH_MAX } from './room.ts'
 
 /** Predicts the verdicts on a station's pumps as their results expire, for the ranking's index and for events. */
 

@@ -1,28 +1,10 @@
-import { OUTPUT_LENGTH_MAX } from '../../engine/call.ts'
-import { encodeCanonical } from '../../engine/canonical.ts'
-import type { Json } from '../../engine/contract.ts'
+import { leading, lengthOf, ROWS_LENGTH_MAX } from '../room.ts'
 import { urgencyOf } from '../stations/judge.ts'
-import type { PumpInspection, PumpResult, StationEvidence } from '../stations/records.ts'
-import { findingOf } from './judge.ts'
+import type { JudgedStation, PumpInspection, PumpResult, StationEvidence } from '../stations/records.ts'
+import { findingOf, isFlagged } from './judge.ts'
 import { PUMP_INSPECTIONS_MAX, STATION_PUMP_RESULTS_MAX } from './limits.ts'
 
-/** Decides what to keep when pumps do not fit in a state value, an event or an answer. */
-
-/** Characters of an answer or event that its rows may fill. The rest is for the other fields. */
-export const ROWS_LENGTH_MAX = OUTPUT_LENGTH_MAX - 1_024
-
-/** Returns the characters that a value takes as an item of a list. */
-export const lengthOf = (value: Json): number => encodeCanonical(value).length + 1
-
-/** Returns as many leading items as fit in `room` characters. */
-export function leading<Item extends Json>(items: readonly Item[], room: number): readonly Item[] {
-  let rest = room
-  for (const [i, item] of items.entries()) {
-    rest -= lengthOf(item)
-    if (rest < 0) return items.slice(0, i)
-  }
-  return items
-}
+/** Decides what to keep when pumps do not fit in a state value or an answer. */
 
 /** Returns the inspections that fit: failed ones first, and then the newest. */
 export function keptInspections(inspections: readonly PumpInspection[], room: number): readonly PumpInspection[] {
@@ -49,4 +31,19 @@ export function keptResults(results: readonly PumpResult[], rules: StationEviden
   const ordered = turns.sort((a, b) => a.turn - b.turn).map(({ result }) => result)
   const kept = new Set(leading(ordered.slice(0, STATION_PUMP_RESULTS_MAX), room))
   return results.filter((it) => kept.has(it))
+}
+
+export function withFirstPumps(station: JudgedStation, count: number): JudgedStation {
+  const { pumps = [] } = station
+  return pumps.length <= count ? station : { ...station, pumps: pumps.slice(0, count), morePumps: pumps.length - count }
+}
+
+/** Lists fewer pumps per station until the rows fit in an answer, so that pumps do not crowd out stations. */
+export function shortened(stations: readonly JudgedStation[]): readonly JudgedStation[] {
+  if (lengthOf(stations) <= ROWS_LENGTH_MAX) return stations
+  for (const count of [16, 4, 1]) {
+    const rows = stations.map((it) => withFirstPumps(it, count))
+    if (lengthOf(rows) <= ROWS_LENGTH_MAX) return rows
+  }
+  return stations.map((it) => withFirstPumps(it, it.pumps?.some(isFlagged) ? 1 : 0))
 }

@@ -57,6 +57,8 @@ export function countingOf({ reading, committed, declared, vehicle, dispenser, s
   return vehicle.visits.length >= VISITS_MAX ? 'many-visits' : 'counted'
 }
 
+export const headOf = (state: StateView, dispenser: string): HeadRecord => heads.get(state, dispenser) ?? NO_READINGS
+
 /**
  * Appends a reading to the tail in the dispenser's head record. When the tail fills a page, it moves to a ring buffer
  * of `PAGES_MAX` pages, where it overwrites the oldest page if the buffer is full.
@@ -67,7 +69,7 @@ export function addReading(
   vehicle: VehicleRecord,
   logRatioPpm: number,
 ): void {
-  const head = heads.get(state, dispenser) ?? NO_READINGS
+  const head = headOf(state, dispenser)
   const tail = [...head.tail, vehicle.number, vehicle.enroller, logRatioPpm]
   const full = tail.length >= PAGE_READINGS_MAX * READING_WIDTH
   if (full) pages.set(state, [dispenser, head.pages], tail)
@@ -92,7 +94,7 @@ export function readingsOf(state: StateView, dispenser: string, head: HeadRecord
 
 /** Starts a new epoch after an inspection, because earlier readings no longer reflect the dispenser's condition. */
 export function newEpoch(state: MutableStateView, dispenser: string): number {
-  const head = heads.get(state, dispenser) ?? NO_READINGS
+  const head = headOf(state, dispenser)
   heads.set(state, dispenser, { ...NO_READINGS, epoch: head.epoch + 1 })
   return head.epoch + 1
 }

@@ -1,6 +1,6 @@
 import { readingStatement } from '../../../metrology/rules/fuel/statements.ts'
 import { Hash } from '../../engine/argument-types.ts'
-import { defineMethod, type MutableStateView } from '../../engine/contract.ts'
+import { defineMethod, defineQuery, type MutableStateView } from '../../engine/contract.ts'
 import { hashText } from '../../engine/text.ts'
 import { object, Type } from '../../engine/type.ts'
 import { measuringKey, SIGNATURE_COST, Signature, signingKey } from '../../pki/model.ts'
@@ -241,3 +241,10 @@ function settle(
     ...(counted && window >= vehicle.window ? { window, visits: [...visits, dispenser] } : {}),
   })
 }
+
+export const refuel = defineQuery({
+  summary: 'An unsettled refuel. For a settled one, see the fuel/refuelled event in the receipt of its reveal.',
+  args: object({ commitment: Hash }),
+  refusals: ['fuel/not-committed'],
+  handler: (ctx, { commitment }): RefuelRecord => refuels.need(ctx, commitment, 'fuel/not-committed'),
+})

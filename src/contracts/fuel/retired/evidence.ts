@@ -1,33 +1,19 @@
-import type { Json, MethodContext } from '../../engine/contract.ts'
-import { IDENTITY, organizations } from '../../identity/model.ts'
+import type { MethodContext } from '../../engine/contract.ts'
+import { abridged, countSurveyed, moveRank, openEvidence } from '../stations/evidence.ts'
 import {
   type EarlierFinding,
-  regionOf,
-  registers,
+  type Judged,
   type StationEvidence,
   type StationListing,
   stationEvidence,
-  stationRanks,
 } from '../stations/records.ts'
-import {
-  bestRank,
-  type Judged,
-  judgeResults,
-  outlookFrom,
-  type Prospect,
-  standingOf,
-  URGENCY,
-} from '../surveys/odds.ts'
-import type { SurveySettings } from '../surveys/settings.ts'
-
-/** In version 1.1.0, all changes to a station's evidence and rank go through this file. */
+import { judgeResults, URGENCY } from '../surveys/odds.ts'
+import { standingOf } from '../surveys/standing.ts'
+import { bestRank, outlookFrom } from './judge.ts'
 
 type Context = MethodContext<never, 'fuel/station-judged'>
-type Change = Partial<Pick<StationEvidence, 'listing' | 'results' | 'inspection'>>
 
-export const isExpelled = (ctx: Pick<Context, 'other'>, organization: string): boolean =>
-  organizations.get(ctx.other(IDENTITY), organization)?.ended !== undefined
-
+/** Makes all changes to a station's evidence and rank in a version without dossiers. */
 export class EvidenceWriter {
   readonly #ctx: Context
   readonly #expelled = new Map<string, boolean>()
@@ -38,67 +24,34 @@ export class EvidenceWriter {
     this.#ctx = ctx
   }
 
-  /** Loads a station's evidence, dropping results that have expired or come from expelled organizations. */
   open(listing: StationListing): StationEvidence {
-    const { state, height, timeMs } = this.#ctx
-    const { leftOut, odds } = this.#ctx.settings<SurveySettings>().surveys
-    const stored = stationEvidence.get(state, listing.station)
+    const stored = stationEvidence.get(this.#ctx.state, listing.station)
     if (stored === undefined) this.#new.add(listing.station)
-    return {
-      listing,
-      results: (stored?.results ?? []).filter((it) => it.untilMs > timeMs && !this.#isExpelled(it.organization)),
-      inspection: stored?.inspection ?? null,
-      earlier: stored?.earlier ?? null,
-      rules: { leftOut, odds },
-      changed: { height, timeMs },
-      rank: stored?.rank ?? null,
-    }
+    return openEvidence(this.#ctx, listing, stored, this.#expelled)
   }
 
   /** Applies a change to the evidence returned by `open`, judges the station again and stores the result. */
-  save(opened: StationEvidence, change: Change): StationEvidence {
+  save(opened: StationEvidence, change: Partial<Pick<StationEvidence, 'results' | 'inspection'>>): StationEvidence {
     const { state, timeMs } = this.#ctx
     const changed = { ...opened, ...change }
     const judged = { ...changed, earlier: earlierFinding(changed, timeMs) }
     const outlook = outlookFrom(judged, timeMs)
     const evidence = { ...judged, rank: bestRank(outlook) }
-    const { station, city, area } = evidence.listing
-    const region = regionOf(station)
-    if (this.#new.has(station)) {
-      this.#new.delete(station)
-      const register = registers.expect(state, region)
-      registers.set(state, region, { ...register, surveyed: register.surveyed + 1 })
-    }
+    const { station } = evidence.listing
+    if (this.#new.has(station)) countSurveyed(state, station)
+    this.#new.delete(station)
     stationEvidence.set(state, station, evidence)
-    const { rank, earlier } = evidence
-    if (opened.rank !== null) stationRanks.delete(state, `${region}/${opened.rank}/${station}`)
-    if (rank !== null) stationRanks.set(state, `${region}/${rank}/${station}`, { station, city, area, rank })
+    moveRank(state, opened, evidence.rank)
     const finding = outlook[0]?.finding ?? null
     this.#ctx.emit('fuel/station-judged', {
       station,
       stationVerdict: finding?.stationVerdict ?? 'inconclusive',
       finding,
-      earlierVerdict: earlier?.finding.stationVerdict ?? null,
+      earlierVerdict: evidence.earlier?.finding.stationVerdict ?? null,
       outlook: outlook.map(abridged),
     })
     return evidence
   }
-
-  #isExpelled(organization: string): boolean {
-    const expelled = this.#expelled.get(organization) ?? isExpelled(this.#ctx, organization)
-    this.#expelled.set(organization, expelled)
-    return expelled
-  }
-}
-
-/**
- * Shortens a future verdict for use in an event, because full findings could exceed the size limit for events.
- * Consumers use these entries to track the verdict as results expire.
- */
-export function abridged({ fromMs, finding, rank }: Prospect): Json {
-  if (finding === null) return { fromMs, rank, stationVerdict: 'inconclusive' }
-  const { strongest: _, measuredMilli: __, untilMs: ___, ...figures } = finding
-  return { fromMs, rank, ...figures }
 }
 
 /**

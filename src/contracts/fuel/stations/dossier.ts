@@ -1,11 +1,13 @@
 import type { TimeMs } from '../../../protocol/types/index.ts'
 import type { Json, MethodContext } from '../../engine/contract.ts'
 import { table } from '../../engine/table.ts'
-import { abridged, EvidenceWriter, isExpelled } from '../retired/evidence.ts'
+import { PumpDossier } from '../pumps/dossier.ts'
+import { STATION_RESULTS_MAX } from '../surveys/arguments.ts'
 import { firstOf } from '../surveys/odds.ts'
-import { STATION_RESULTS_MAX } from '../surveys/report.ts'
-import { SURVEY_RULES, type SurveySettings } from '../surveys/settings.ts'
-import { isThinner, type Standing, sinceMsOf, standingBeside, startMsOf } from '../surveys/standing.ts'
+import type { SurveySettings } from '../surveys/settings.ts'
+import { isBetterPast, isOfFormer, type Standing, sinceMsOf, standingBeside, startMsOf } from '../surveys/standing.ts'
+import type { Rules } from '../versions.ts'
+import { abridged, countSurveyed, isExpelled, moveRank, openEvidence, type Prospect } from './evidence.ts'
 import {
   accusationIn,
   endsOf,
@@ -17,22 +19,17 @@ import {
   unmarked,
   urgencyOf,
 } from './judge.ts'
-import type { JudgedStation } from './queries.ts'
+import type { JudgedStation, PumpInspection } from './records.ts'
 import {
-  regionOf,
-  registers,
   type StationEvidence,
   type StationFinding,
   type StationInspection,
   type StationListing,
   type SurveyResult,
   stationEvidence,
-  stationRanks,
 } from './records.ts'
 
-/** Since version 1.2.0, all changes to a station's evidence and rank go through this file. */
-
-export type Context<Event extends string = never> = MethodContext<never, 'fuel/station-judged' | Event>
+type Context = MethodContext<never, 'fuel/station-judged' | 'fuel/pumps-judged'>
 type Past = 'earlier' | 'former'
 
 /** The results behind the evidence's `earlier` and `former` findings, with one per organization and product. */
@@ -47,30 +44,6 @@ const WITH_RECENT_MAX = 48
 const isSameSeat = (a: SurveyResult, b: SurveyResult): boolean =>
   a.organization === b.organization && a.product === b.product
 
-type Figures = Pick<SurveyResult, 'from' | 'to' | 'method' | 'uncertaintyPpm' | 'evidenceMilli'>
-
-/**
- * Returns whether a result replaces a known past one. If they end in the same month, the new one wins unless it starts
- * later or is much less precise. If they end in different months, the one with the stronger evidence wins.
- */
-export function isBetterPast(result: Figures, known: Figures): boolean {
-  const isFuller = result.from <= known.from && !isThinner(result, known, SURVEY_RULES)
-  return known.to === result.to ? isFuller : result.evidenceMilli > known.evidenceMilli
-}
-
-/** Returns whether a period lies in the former owner's time. One that spans two owners is attributed to neither. */
-export const isOfFormer = ({ from, to }: Figures, { former }: StationEvidence): boolean =>
-  former !== undefined && startMsOf(from) > former.fromMs && startMsOf(to) <= former.untilMs
-
-/** What a later version adds to a station when it is saved. */
-export interface Annex {
-  readonly evidence: StationEvidence
-  /** The times at which `rankAt` changes. */
-  readonly times: readonly TimeMs[]
-  /** Returns a rank that applies if it is more urgent than the station's own. */
-  rankAt(timeMs: TimeMs): string | null
-}
-
 /** Adds results that no longer count to a list of past results, keeping one per organization and product. */
 function withPast(past: readonly SurveyResult[], added: readonly SurveyResult[]): readonly SurveyResult[] {
   let all = past
@@ -81,8 +54,10 @@ function withPast(past: readonly SurveyResult[], added: readonly SurveyResult[])
   return all.toSorted((a, b) => b.evidenceMilli - a.evidenceMilli).slice(0, STATION_RESULTS_MAX)
 }
 
-/** A working copy of one station's evidence, which a call modifies and then saves. */
+/** A working copy of one station's evidence. All changes to the evidence and to the station's rank go through it. */
 export class Dossier {
+  /** `undefined` in a version that does not judge pumps. Such a version leaves stored pumps as they are. */
+  readonly pumps: PumpDossier | undefined
   readonly #ctx: Context
   readonly #stored: StationEvidence | undefined
   readonly #past: Record<Past, readonly SurveyResult[]>
@@ -90,11 +65,11 @@ export class Dossier {
   #isSurveyed: boolean
 
   /** Loads the evidence, dropping results that have expired or come from expelled organizations. */
-  constructor(ctx: Context, listing: StationListing) {
+  constructor(ctx: Context, rules: Rules, listing: StationListing) {
     this.#ctx = ctx
     this.#stored = stationEvidence.get(ctx.state, listing.station)
     const { isUnsurveyed, ...stored } = this.#stored ?? { isUnsurveyed: true }
-    this.#evidence = { ...stored, ...new EvidenceWriter(ctx).open(listing) }
+    this.#evidence = { ...stored, ...openEvidence(ctx, listing, this.#stored) }
     this.#isSurveyed = isUnsurveyed === undefined
     const read = (past: Past): readonly SurveyResult[] =>
       (pastResults.get(ctx.state, [past, listing.station]) ?? [])
@@ -102,14 +77,11 @@ export class Dossier {
         .filter(({ organization }) => !isExpelled(ctx, organization))
     this.#past = { earlier: read('earlier'), former: read('former') }
     this.#setAside()
+    this.pumps = rules.judgesPumps ? new PumpDossier(ctx, this) : undefined
   }
 
   get evidence(): StationEvidence {
     return this.#evidence
-  }
-
-  get inspection(): StationInspection | null {
-    return this.#evidence.inspection
   }
 
   add(reported: SurveyResult, replace: boolean): Standing {
@@ -154,13 +126,20 @@ export class Dossier {
     const isVoid = isInEarlier && earlier?.finding.from === undefined
     this.#evidence = { ...this.#evidence, results: without(results), earlier: isVoid ? null : earlier }
     if (former !== undefined && isInFormer) this.#evidence = { ...this.#evidence, former: { ...former, finding: null } }
-    return all.some(isOwn) || isInEarlier || isInFormer
+    const hadPumps = this.pumps?.withdraw(organization) ?? false
+    return all.some(isOwn) || isInEarlier || isInFormer || hadPumps
   }
 
   inspect(inspection: StationInspection): void {
     this.#isSurveyed = true
     this.#evidence = { ...this.#evidence, inspection }
     this.#setAside()
+    this.pumps?.inspectAll(inspection)
+  }
+
+  inspectPump(inspection: PumpInspection): void {
+    this.#isSurveyed = true
+    this.pumps?.inspect(inspection)
   }
 
   /**
@@ -174,6 +153,7 @@ export class Dossier {
     const finding = this.#accusation(past, earlier?.finding)
     this.#evidence = { ...this.#evidence, results: [], earlier: null, soldMs: timeMs }
     this.#past.earlier = []
+    this.pumps?.sell()
     if (urgencyOf(this.#accusation(this.#past.former, former?.finding)) < urgencyOf(finding)) return
     this.#evidence = { ...this.#evidence, former: { name, address, taxId, fromMs: soldMs, untilMs: timeMs, finding } }
     this.#past.former = past
@@ -182,43 +162,38 @@ export class Dossier {
   /** Judges the station again, and stores it. */
   save(): JudgedStation {
     const { state, timeMs } = this.#ctx
-    const annex = this.annex(this.#judgedAgain())
-    const { evidence } = annex
+    const own = this.#judgedAgain()
+    const evidence = this.pumps?.fitInto(own) ?? own
     this.#evidence = evidence
-    const { station, city, area } = evidence.listing
-    const { results, earlier, former } = evidence
-    const ends = [...endsOf(results), earlier?.finding.untilMs, former?.finding?.untilMs, failedUntilMs(evidence)]
-    const times = [...new Set([...ends, ...annex.times].map((it = timeMs) => Math.max(it, timeMs))).add(timeMs)].sort(
-      (a, b) => a - b,
-    )
-    const outlook = times.map((fromMs) => {
-      const then = judged(evidence, fromMs)
-      return { fromMs, finding: then.finding, rank: firstOf([rankOf(then, fromMs), annex.rankAt(fromMs)]) }
-    })
+    const { station } = evidence.listing
+    const outlook = this.#outlook()
     const rank = firstOf(outlook.map((it) => it.rank))
-    const region = regionOf(station)
-    if (this.#isSurveyed && (this.#stored === undefined || this.#stored.isUnsurveyed)) {
-      const register = registers.expect(state, region)
-      registers.set(state, region, { ...register, surveyed: register.surveyed + 1 })
-    }
+    if (this.#isSurveyed && (this.#stored === undefined || this.#stored.isUnsurveyed)) countSurveyed(state, station)
     stationEvidence.set(state, station, { ...evidence, rank, ...(!this.#isSurveyed && { isUnsurveyed: true }) })
     for (const past of ['earlier', 'former'] as const) {
       if (this.#past[past].length > 0) pastResults.set(state, [past, station], this.#past[past])
       else pastResults.delete(state, [past, station])
     }
-    if (evidence.rank !== null) stationRanks.delete(state, `${region}/${evidence.rank}/${station}`)
-    if (rank !== null) stationRanks.set(state, `${region}/${rank}/${station}`, { station, city, area, rank })
+    moveRank(state, evidence, rank)
     const now = judged(evidence, timeMs)
     this.#ctx.emit('fuel/station-judged', { ...eventOf(now), outlook: outlook.map(abridged) })
+    this.pumps?.announce()
     return now
   }
 
-  protected annex(evidence: StationEvidence): Annex {
-    return { evidence, times: [], rankAt: () => null }
-  }
-
-  protected markSurveyed(): void {
-    this.#isSurveyed = true
+  /** Returns the station's finding and rank now, and at each later time at which they may change. */
+  #outlook(): readonly Prospect[] {
+    const { timeMs } = this.#ctx
+    const evidence = this.#evidence
+    const { results, earlier, former } = evidence
+    const ends = [...endsOf(results), earlier?.finding.untilMs, former?.finding?.untilMs, failedUntilMs(evidence)]
+    const changes = [...ends, ...(this.pumps?.rankTimes ?? [])].map((it = timeMs) => Math.max(it, timeMs))
+    const times = [...new Set([timeMs, ...changes])].sort((a, b) => a - b)
+    return times.map((fromMs) => {
+      const then = judged(evidence, fromMs)
+      const rank = firstOf([rankOf(then, fromMs), this.pumps?.rankAt(fromMs) ?? null])
+      return { fromMs, finding: then.finding, rank }
+    })
   }
 
   #counts({ from }: SurveyResult): boolean {

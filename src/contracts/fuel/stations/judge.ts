@@ -1,32 +1,12 @@
 import { DAY_MS } from '../../../base/units.ts'
 import type { TimeMs } from '../../../protocol/types/index.ts'
-import {
-  evidenceOf,
-  firstOf,
-  type Judged,
-  judgeResults,
-  lnMilli,
-  lnSumMilli,
-  sortKey,
-  standingOf,
-  URGENCY,
-} from '../surveys/odds.ts'
-import type { JudgedStation } from './queries.ts'
-import type { ReportedResult, StationEvidence, StationFinding, SurveyResult } from './records.ts'
+import { firstOf, judgeResults, sortKey, URGENCY } from '../surveys/odds.ts'
+import { standingOf } from '../surveys/standing.ts'
+import type { Judged, JudgedStation, ReportedResult, StationEvidence, StationFinding, SurveyResult } from './records.ts'
 
-/** Judges stations in version 1.2.0. Stored results have the same meaning as in version 1.1.0. */
+/** Judges and ranks a station by its own results. Its pumps are judged separately. */
 
 type Rules = StationEvidence['rules']
-
-/**
- * Returns a result's evidence as log odds, in thousandths. If the result has `recent` figures, the odds are a weighted
- * mean: 3/4 for the whole period and 1/4 for the last months.
- */
-export function evidenceWithRecent(result: Omit<ReportedResult, 'station'>, marginPpm: number): number {
-  const whole = evidenceOf(result, marginPpm)
-  if (result.recent === undefined) return whole
-  return lnSumMilli([whole + lnMilli(3, 4), evidenceOf(result.recent, marginPpm) + lnMilli(1, 4)])
-}
 
 export const figuresOf = (it: Omit<ReportedResult, 'station'>): string =>
   [it.product, it.method, it.from, it.to, it.deviationPpm, it.uncertaintyPpm, it.refuels, it.vehicles].join()
@@ -58,7 +38,7 @@ export function periodOf(results: readonly SurveyResult[]): Pick<SurveyResult, '
   return { from: months[0] as string, to: months.at(-1) as string }
 }
 
-/** Adds `uncreditedPpm` to an accusation, if any of the results behind it has one. Version 1.2.0 accepts none. */
+/** Adds `uncreditedPpm` to an accusation, if any of the results behind it has one. */
 export function withUncredited(finding: StationFinding, used: readonly SurveyResult[], rules: Rules): StationFinding {
   if (finding.stationVerdict === 'inconclusive' || used.every((it) => it.uncreditedPpm === undefined)) return finding
   const uncredited = used.map((it) => ({ ...it, deviationPpm: it.uncreditedPpm ?? it.deviationPpm }))

@@ -210,6 +210,33 @@ export type StationEvidence = {
   readonly pumpInspections?: readonly PumpInspection[]
 }
 
+/** The part of the evidence that a verdict depends on. */
+export type Judged = Pick<StationEvidence, 'results' | 'inspection' | 'earlier' | 'rules'>
+
+/** A station with its verdict. */
+export type JudgedStation = StationListing & {
+  readonly stationVerdict: StationVerdict
+  /** `null` if there are no results that count. */
+  readonly finding: StationFinding | null
+  readonly inspection: StationInspection | null
+  readonly earlier: EarlierFinding | null
+  /** Whether the station failed its last inspection. Since 1.2.0. */
+  readonly failedInspection?: boolean
+  /** Who ran the station before it changed hands. Since 1.2.0. */
+  readonly former?: FormerOwner
+  /** The station's pumps. Those that need an inspection come first. Since 1.3.0. */
+  readonly pumps?: readonly JudgedPump[]
+  /** Number of further pumps that did not fit in the answer, if any. Since 1.3.0. */
+  readonly morePumps?: number
+}
+
+/** A station with its verdict and the results behind it. */
+export type StationAnswer = JudgedStation & {
+  readonly results: readonly SurveyResult[]
+  /** The results for the listed pumps, as far as they fit in the answer. Since 1.3.0. */
+  readonly pumpResults?: readonly PumpResult[]
+}
+
 /** A fleet's report, which may span several transactions. */
 export type SurveyRecord = {
   /** Salted hash of the statement and everything else needed to repeat the calculation. */

@@ -1,4 +1,3 @@
-import type { TimeMs } from '../../../protocol/types/index.ts'
 import { logRatioMilli, scoreOf } from '../analysis/statistics/evidence.ts'
 import { divide, expNegativePpm, lnRatioPpm } from '../analysis/statistics/integers.ts'
 import type {
@@ -8,7 +7,6 @@ import type {
   StationVerdict,
   SurveyResult,
 } from '../stations/records.ts'
-import { monthNumber, monthStartMs } from './months.ts'
 
 /**
  * Combines the fleets' results into a verdict on a station, as in an interlaboratory comparison. Evidence is measured
@@ -25,7 +23,7 @@ const ONE_PPM = 1_000_000
 export const lnMilli = (a: number, b = 1): number => divide(lnRatioPpm(a, b), 1_000)
 
 /** Returns the logarithm of a sum whose terms are given as logarithms (log-sum-exp). */
-export function lnSumMilli(terms: readonly number[]): number {
+function lnSumMilli(terms: readonly number[]): number {
   const largest = Math.max(...terms)
   const sharesPpm = terms.map((term) => expNegativePpm((largest - term) * 1_000))
   return largest + lnMilli(sum(sharesPpm), ONE_PPM)
@@ -45,6 +43,16 @@ export function evidenceOf(result: Pick<ReportedResult, 'deviationPpm' | 'uncert
   const weight = lnMilli(9, 10 * SHORTAGES_PPM.length)
   const terms = SHORTAGES_PPM.map((shortage) => weight + logRatioMilli(score, shortage))
   return Math.min(lnSumMilli([lnMilli(1, 10), ...terms]), EVIDENCE_MILLI_MAX)
+}
+
+/**
+ * Returns a result's evidence as log odds, in thousandths. If the result has `recent` figures, the odds are a weighted
+ * mean: 3/4 for the whole period and 1/4 for the last months.
+ */
+export function evidenceWithRecent(result: Omit<ReportedResult, 'station'>, marginPpm: number): number {
+  const whole = evidenceOf(result, marginPpm)
+  if (result.recent === undefined) return whole
+  return lnSumMilli([whole + lnMilli(3, 4), evidenceOf(result.recent, marginPpm) + lnMilli(1, 4)])
 }
 
 /**
@@ -113,7 +121,6 @@ function judgeProduct(results: readonly SurveyResult[], leftOut: number, oddsMil
  * were accused before their last inspection.
  */
 export const URGENCY: Readonly<Record<StationVerdict, number>> = { suspect: 0, lead: 1, inconclusive: 3 }
-const EARLIER_URGENCY = 2
 
 const descending = (milli: number): string => String(50_000_000 - milli).padStart(8, '0')
 
@@ -122,7 +129,7 @@ export function sortKey(urgency: number, { evidenceMilli, strongest }: StationFi
   return `${urgency}${descending(evidenceMilli)}${descending(strongest.evidenceMilli)}`
 }
 
-const findingKey = (finding: StationFinding): string => sortKey(URGENCY[finding.stationVerdict], finding)
+export const findingKey = (finding: StationFinding): string => sortKey(URGENCY[finding.stationVerdict], finding)
 
 /** Returns the finding for the product that most urgently needs an inspection, or `null` if there are no results. */
 export function judgeResults(results: readonly SurveyResult[], rules: StationEvidence['rules']): StationFinding | null {
@@ -135,66 +142,6 @@ export function judgeResults(results: readonly SurveyResult[], rules: StationEvi
   }
   return worst
 }
-
-/** The part of the evidence that a verdict depends on. */
-export type Judged = Pick<StationEvidence, 'results' | 'inspection' | 'earlier' | 'rules'>
-
-/** Returns whether a result counts at the given time, or why it does not. */
-export function standingOf(
-  result: SurveyResult,
-  { inspection }: Pick<Judged, 'inspection'>,
-  timeMs: TimeMs,
-): 'counts' | 'expired' | 'before-inspection' {
-  if (result.untilMs <= timeMs) return 'expired'
-  const isLater = inspection === null || monthStartMs(monthNumber(result.from)) > inspection.at.timeMs
-  return isLater ? 'counts' : 'before-inspection'
-}
-
-/**
- * Judges a station by the results that count at a time.
- * @param evidence the value of the state key `fuel/station-evidence/REGION/ID`
- * @returns `null` if no result counts, which leaves the station inconclusive
- * @example
- * const verdict = judgeStation(evidence, timeMs)?.stationVerdict ?? 'inconclusive'
- */
-export function judgeStation(evidence: Judged, timeMs: TimeMs): StationFinding | null {
-  const counting = evidence.results.filter((result) => standingOf(result, evidence, timeMs) === 'counts')
-  return judgeResults(counting, evidence.rules)
-}
-
-/**
- * Returns a key that sorts stations by inspection priority, or `null` if there is no evidence to rank the station by.
- */
-export function rankAt(evidence: Judged, timeMs: TimeMs, finding = judgeStation(evidence, timeMs)): string | null {
-  const earlier = evidence.earlier?.finding
-  return firstOf([
-    finding === null ? null : findingKey(finding),
-    earlier === undefined || earlier.untilMs <= timeMs ? null : sortKey(EARLIER_URGENCY, earlier),
-  ])
-}
-
-/** The verdict that will apply from `fromMs` on, unless the evidence changes. */
-export type Prospect = {
-  readonly fromMs: TimeMs
-  readonly finding: StationFinding | null
-  readonly rank: string | null
-}
-
-/** Returns the verdict at `timeMs`, and at each later time at which some of the evidence expires. */
-export function outlookFrom(evidence: Judged, timeMs: TimeMs): readonly Prospect[] {
-  const ends = [...evidence.results.map(({ untilMs }) => untilMs), evidence.earlier?.finding.untilMs ?? timeMs]
-  const times = new Set([timeMs, ...ends.filter((it) => it > timeMs).sort((a, b) => a - b)])
-  return [...times].map((fromMs) => {
-    const finding = judgeStation(evidence, fromMs)
-    return { fromMs, finding, rank: rankAt(evidence, fromMs, finding) }
-  })
-}
-
-/**
- * Returns the most urgent rank in an outlook. It may be a future one, because a station moves up when a result in its
- * favour expires.
- */
-export const bestRank = (outlook: readonly Prospect[]): string | null => firstOf(outlook.map(({ rank }) => rank))
 
 export const firstOf = (ranks: readonly (string | null)[]): string | null =>
   ranks.filter((it) => it !== null).sort()[0] ?? null

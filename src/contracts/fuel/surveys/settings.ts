@@ -1,6 +1,6 @@
 import type { ContractSettings } from '../../engine/contract.ts'
 import { object, type Static, Type } from '../../engine/type.ts'
-import { settings as before, settingProperties } from '../settings.ts'
+import { settingProperties, settings } from '../settings.ts'
 
 const Margin = Type.Integer({ minimum: 2_000, maximum: 200_000 })
 
@@ -28,9 +28,9 @@ export const SURVEY_RULES: SurveyRules = {
 }
 
 /** `surveys` is optional, so that a proposal written for 1.0.0 stays valid. It then takes its default value. */
-export const settings = {
+export const settingsWithSurveys = {
   schema: object({ ...settingProperties, surveys: Type.Optional(SurveyRules) }),
-  defaults: { ...before.defaults, surveys: SURVEY_RULES },
+  defaults: { ...settings.defaults, surveys: SURVEY_RULES },
 } satisfies ContractSettings
 
 export type SurveySettings = { readonly surveys: SurveyRules }

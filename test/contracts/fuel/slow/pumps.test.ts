@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { callsOf } from '../../../../src/apps/fuel/surveys/calls.ts'
 import { Random } from '../../../../src/base/random.ts'
-import { judged, rankOf } from '../../../../src/contracts/fuel/pumps/judge.ts'
+import { judgedWithPumps, rankWithPumps } from '../../../../src/contracts/fuel/pumps/judge.ts'
 import { PUMP_INSPECTIONS_MAX, STATION_PUMP_RESULTS_MAX } from '../../../../src/contracts/fuel/pumps/limits.ts'
 import { judged as judgedIn12 } from '../../../../src/contracts/fuel/stations/judge.ts'
 import type { ReportedResult } from '../../../../src/contracts/index.ts'
@@ -49,10 +49,10 @@ it('over years of random calls, stations are judged as under fuel 1.2.0 without 
     const announced = (outlooks.get(id) ?? []).filter((it) => it.fromMs <= timeMs && timeMs < (it.untilMs ?? Infinity))
     const accused = (pumps: readonly { pump: string; verdict: string }[] = []) =>
       pumps.flatMap((it) => (it.verdict === 'inconclusive' ? [] : `${it.pump} ${it.verdict}`)).sort()
-    expect(accused(announced)).toEqual(accused(judged(chain.stored(id), timeMs).pumps))
+    expect(accused(announced)).toEqual(accused(judgedWithPumps(chain.stored(id), timeMs).pumps))
     for (const it of accused(announced)) seen.add(it)
     const ranked = ids.flatMap((it) => {
-      const rank = rankOf(judged(chain.stored(it), timeMs), timeMs)
+      const rank = rankWithPumps(judgedWithPumps(chain.stored(it), timeMs), timeMs)
       return rank === null ? [] : `${rank}/${it}`
     })
     expect(await chain.order({ timeMs, limit: 2 })).toEqual(

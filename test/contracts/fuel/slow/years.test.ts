@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import { nativeSuite } from '../../../../src/base/crypto/native.ts'
 import { Random } from '../../../../src/base/random.ts'
-import { evidenceWithRecent, judged, rankOf } from '../../../../src/contracts/fuel/stations/judge.ts'
-import { evidenceOf, judgeStation as judgeAsReleased } from '../../../../src/contracts/fuel/surveys/odds.ts'
-import { fuel12 } from '../../../../src/contracts/fuel/v1-2/contract.ts'
+import { judgeStation as judgeAsReleased } from '../../../../src/contracts/fuel/retired/judge.ts'
+import { judged, rankOf } from '../../../../src/contracts/fuel/stations/judge.ts'
+import { evidenceOf, evidenceWithRecent } from '../../../../src/contracts/fuel/surveys/odds.ts'
 import { codeHashOf, type StationEvidence } from '../../../../src/contracts/index.ts'
-import { at, FLEETS, result, SurveyChain } from '../survey-chain.ts'
+import { at, FLEETS, fuelOf, result, SurveyChain } from '../survey-chain.ts'
 
 /** What fuel 1.2.0 adds. It is July 2026, and reports cover January to June unless they say otherwise. */
 
@@ -288,7 +288,8 @@ it('an upgrade from fuel 1.1.0 keeps stations and evidence, and fleets can still
   for (const fleet of ['bus', 'cab']) chain.report(fleet, [own(fleet, 'a', 0)], AUTUMN)
   const before = await chain.ranking()
   const from = chain.height + 5_000
-  chain.decide({ kind: 'contract', contract: 'fuel', version: '1.2.0', code: codeHashOf(fuel12, nativeSuite), from })
+  const code = codeHashOf(fuelOf('1.2.0'), nativeSuite)
+  chain.decide({ kind: 'contract', contract: 'fuel', version: '1.2.0', code, from })
   chain.height = from
   chain.list(['a', 'b'], { taxId: '11.111.111/0001-11' })
   expect(await chain.order()).toEqual(['b', 'a'])

@@ -1,0 +1,17 @@
+export const events = {
+  'fuel/registered': 'An organization registered a region, station, dispenser or vehicle.',
+  'fuel/status-changed': 'A dispenser was condemned, returned to service, or withdrawn.',
+  'fuel/key-rotated': 'A vehicle has a new pseudonym key.',
+  'fuel/refuelled': 'A refuel was settled: the declared volume, the measured volume, and whether it counts.',
+  'fuel/inspected': 'The result of an on-site inspection, and whether it cleared or confirmed a suspicion.',
+  'fuel/analysed': 'A region was analysed: number of readings, noise, share of fraud, number of suspects.',
+  'fuel/verdict-changed': 'Dispensers whose verdict changed since the previous analysis.',
+  'fuel/station-listed': 'An authority listed a station, or updated it.',
+  'fuel/surveyed': 'A fleet reported its result for a station and product.',
+  'fuel/results-withdrawn': 'A fleet withdrew its results at a station.',
+  'fuel/station-inspected': 'An authority inspected a listed station on site.',
+  'fuel/station-judged': 'The verdict on a listed station after its evidence changed.',
+  'fuel/pumps-surveyed': "A fleet reported its results for a station's pumps.",
+  'fuel/pumps-judged': "The verdicts on a station's pumps after its evidence changed. They replace all earlier ones.",
+  'fuel/pump-inspected': 'An authority inspected one pump of a listed station.',
+}
