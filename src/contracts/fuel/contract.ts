@@ -26,6 +26,7 @@ import type { Rules } from './versions.ts'
  * method and its limits.
  */
 export const fuel = (rules: Rules) => {
+  // Dossiers changed how evidence is stored and judged throughout, so the version before them has its own handlers.
   const orRetired = <T>(today: T, retired: NoInfer<T>): T => (rules.keepsDossiers ? today : retired)
   return {
     name: 'fuel',

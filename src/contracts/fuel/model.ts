@@ -34,13 +34,13 @@ export { isCommitSigned, judgeDeclaration } from './refuels/tasks.ts'
 export { settings } from './settings.ts'
 export { LISTED_STATIONS_MAX, LISTING_LENGTHS_MAX } from './stations/arguments.ts'
 export { failedUntilMs, figuresOf, judgeStation, periodOf, unexpired } from './stations/judge.ts'
-export type { JudgedStation, StationAnswer } from './stations/records.ts'
 export {
   type EarlierFinding,
   type FormerOwner,
   type FuelProduct,
   type Judged,
   type JudgedPump,
+  type JudgedStation,
   listings,
   type PumpInspection,
   type PumpResult,
@@ -48,6 +48,7 @@ export {
   type ReportedResult,
   regionOf,
   registers,
+  type StationAnswer,
   type StationEvidence,
   type StationFinding,
   type StationInspection,

@@ -190,6 +190,15 @@ export interface FuelMethods {
 
   /** Reports the next results of a fleet's survey, optionally with single pumps. Each replaces the organization's result and pumps for that station and product, unless the existing one is better evidence. */
   reportSurvey(args: {
+    readonly survey: string
+    readonly region: string
+    readonly from: string
+    readonly to: string
+    readonly calculation: number
+    /** Number of results in the whole report. */
+    readonly total: number
+    /** Number of results that earlier calls have reported. */
+    readonly offset: number
     readonly results: readonly {
       readonly station: string
       readonly product: 'diesel' | 'ethanol' | 'gasoline'
@@ -216,15 +225,6 @@ export interface FuelMethods {
         readonly uncertaintyPpm: number
       }
     }[]
-    readonly survey: string
-    readonly region: string
-    readonly from: string
-    readonly to: string
-    readonly calculation: number
-    /** Number of results in the whole report. */
-    readonly total: number
-    /** Number of results that earlier calls have reported. */
-    readonly offset: number
     readonly replace?: boolean
   }): {
     readonly survey: string
@@ -242,9 +242,9 @@ export interface FuelMethods {
   inspectStation(args: {
     readonly station: string
     readonly passed: boolean
-    readonly pump?: string
-    readonly dateMs?: number
     readonly note?: string
+    readonly dateMs?: number
+    readonly pump?: string
   }): {
     readonly station: string
     readonly earlierVerdict: 'inconclusive' | 'lead' | 'suspect' | null
@@ -428,33 +428,26 @@ export interface GovernanceMethods {
     readonly title: string
     readonly changes: readonly (
       | {
-          readonly kind: 'code'
-          readonly contract: string
-          readonly version: string
-          readonly code: string
-        }
-      | {
-          readonly kind: 'retire'
-          readonly contract: string
-        }
-      | {
-          readonly kind: 'cancel-switch'
-          readonly contract: string
-        }
-      | {
-          readonly kind: 'replace-admin'
+          readonly kind: 'add'
           readonly organization: string
-          readonly admin: {
-            readonly keyType: 'ed25519' | 'p256'
-            readonly publicKey: string
-            readonly name: string
-          }
-          readonly possession: string
-          readonly delayMs: number
+          readonly consensusKey: string
+          readonly peerId: string
+          readonly addresses: readonly string[]
         }
       | {
-          readonly kind: 'keep-admins'
-          readonly organization: string
+          readonly kind: 'remove'
+          readonly replica: number
+        }
+      | {
+          readonly kind: 'rotate'
+          readonly replica: number
+          readonly consensusKey: string
+        }
+      | {
+          readonly kind: 'bounds'
+          readonly transactionsMax?: number
+          readonly bytesMax?: number
+          readonly costMax?: number
         }
       | {
           readonly kind: 'admit'
@@ -476,28 +469,6 @@ export interface GovernanceMethods {
             readonly name: string
           }
           readonly possession?: string
-        }
-      | {
-          readonly kind: 'add'
-          readonly organization: string
-          readonly consensusKey: string
-          readonly peerId: string
-          readonly addresses: readonly string[]
-        }
-      | {
-          readonly kind: 'remove'
-          readonly replica: number
-        }
-      | {
-          readonly kind: 'rotate'
-          readonly replica: number
-          readonly consensusKey: string
-        }
-      | {
-          readonly kind: 'bounds'
-          readonly transactionsMax?: number
-          readonly bytesMax?: number
-          readonly costMax?: number
         }
       | {
           readonly kind: 'expel'
@@ -528,6 +499,35 @@ export interface GovernanceMethods {
           readonly version: string
           readonly code: string
           readonly from: number
+        }
+      | {
+          readonly kind: 'code'
+          readonly contract: string
+          readonly version: string
+          readonly code: string
+        }
+      | {
+          readonly kind: 'retire'
+          readonly contract: string
+        }
+      | {
+          readonly kind: 'cancel-switch'
+          readonly contract: string
+        }
+      | {
+          readonly kind: 'replace-admin'
+          readonly organization: string
+          readonly admin: {
+            readonly keyType: 'ed25519' | 'p256'
+            readonly publicKey: string
+            readonly name: string
+          }
+          readonly possession: string
+          readonly delayMs: number
+        }
+      | {
+          readonly kind: 'keep-admins'
+          readonly organization: string
         }
     )[]
     readonly expiresMs: number

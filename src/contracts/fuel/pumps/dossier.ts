@@ -30,10 +30,10 @@ export class PumpDossier {
 
   constructor(ctx: Context, station: { readonly evidence: StationEvidence }) {
     this.#station = station
-    const { pumpResults = [], pumpInspections = [] } = this.#station.evidence
+    const { pumpResults = [], pumpInspections = [] } = station.evidence
     const expelled = [...new Set(pumpResults.map((it) => it.organization))].filter((it) => isExpelled(ctx, it))
     this.#ctx = ctx
-    this.#storedPumps = [...resultsByPump(this.#station.evidence).keys()]
+    this.#storedPumps = [...resultsByPump(station.evidence).keys()]
     this.#results = pumpResults.filter((it) => it.untilMs > ctx.timeMs && !expelled.includes(it.organization))
     this.#inspections = pumpInspections
   }

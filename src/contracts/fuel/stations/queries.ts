@@ -20,7 +20,7 @@ import {
 /** Maximum stations per page of a register. A page has fewer if they would exceed the answer size limit. */
 const REGISTER_PAGE_MAX = 400
 
-const NO_EVIDENCE = { finding: null, inspection: null, earlier: null, failedInspection: false, results: [] }
+const NO_EVIDENCE = { finding: null, inspection: null, earlier: null }
 
 /** The caller passes the time at which to judge the station. */
 export const StationAtTime = object({ station: ListedStation, timeMs: Time })
@@ -36,7 +36,7 @@ export const stationVerdict = (rules: Rules) =>
       const evidence = stationEvidence.get(ctx.state, id)
       const station: StationAnswer =
         evidence === undefined
-          ? { ...listing, ...NO_EVIDENCE, stationVerdict: 'inconclusive' }
+          ? { ...listing, ...NO_EVIDENCE, stationVerdict: 'inconclusive', failedInspection: false, results: [] }
           : { ...judged(evidence, timeMs), results: evidence.results }
       if (!rules.judgesPumps) return station
       const pumps = evidence === undefined ? [] : judgePumps(evidence, timeMs)

@@ -21,6 +21,7 @@ const JUDGED_STATIONS_MAX = 1_000
  */
 const SEARCHED_STATIONS_MAX = 50_000
 
+/** The query's declaration, which is the same in all versions. */
 export const RANKING = {
   summary: "A region's listed stations by inspection priority, optionally filtered by city or area.",
   args: object({

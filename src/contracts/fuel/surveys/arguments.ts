@@ -30,6 +30,7 @@ const COUNT_MAX = 100_000_000
 
 const Month = Type.String({ minLength: 7, maxLength: 7, pattern: MONTH_PATTERN })
 
+/** The fields of a result that every version accepts. */
 export const RESULT = {
   station: ListedStation,
   product: Type.Union([Type.Literal('diesel'), Type.Literal('gasoline'), Type.Literal('ethanol')]),
