@@ -21,6 +21,7 @@ export {
   heads,
   type InconclusiveReason,
   type InspectionRecord,
+  /** @internal Only the benchmarks import it from here. */
   OPEN_REFUELS_MAX,
   pages,
   READING_WIDTH,
