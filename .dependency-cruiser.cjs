@@ -109,6 +109,29 @@ const applicationRules = APPLICATIONS.flat().map((name) => ({
   to: { path: `^src/apps/${name}/`, pathNot: `^src/apps/${name}/(index|browser)\\.ts$` },
 }))
 
+const CONTRACTS = ['fuel', 'governance', 'identity', 'logbook', 'measuring', 'pki', 'privacy']
+
+/** The generated call types name each type's own file. The sandbox's library must add no other file to a code file. */
+const NAME_SINGLE_FILES = '^src/(contracts/generated|entries/sandbox)/'
+
+const contractRules = CONTRACTS.flatMap((name) => {
+  const inside = `^src/contracts/${name}/`
+  return [
+    {
+      name: `contracts/${name}-is-used-through-its-index-or-model`,
+      severity: 'error',
+      from: { pathNot: [inside, NAME_SINGLE_FILES] },
+      to: { path: inside, pathNot: `${inside}(index|model)\\.ts$` },
+    },
+    {
+      name: `contracts/${name}-today-needs-nothing-retired`,
+      severity: 'error',
+      from: { path: inside, pathNot: `${inside}(retired/|(contract|index)\\.ts$)` },
+      to: { path: `${inside}retired/` },
+    },
+  ]
+})
+
 const PURE = ['base', 'sealed', 'protocol/types', 'protocol/chain', 'metrology', 'consensus', 'contracts'].map(folder)
 
 module.exports = {
@@ -117,6 +140,7 @@ module.exports = {
     ...sideways,
     ...subsystemRules,
     ...applicationRules,
+    ...contractRules,
     {
       name: 'every-application-has-a-layer',
       severity: 'error',
@@ -206,6 +230,12 @@ module.exports = {
       severity: 'error',
       from: { path: '^src/contracts/engine/' },
       to: { path: '^src/contracts/', pathNot: '^src/contracts/engine/' },
+    },
+    {
+      name: 'the-sandbox-knows-no-contract',
+      severity: 'error',
+      from: { path: '^src/contracts/sandbox/' },
+      to: { path: `^src/contracts/(${CONTRACTS.join('|')})/`, reachable: true },
     },
     {
       name: 'contracts-reach-only-frozen-parsers',

@@ -16,16 +16,6 @@ export const contractNames = () =>
     .filter((name) => existsSync(join(folder, name, 'contract.ts')) && name !== 'engine')
     .sort()
 
-/**
- * Returns the files that define the versions of a contract, oldest first. The first export of a later one is its changes.
- * @param {string} name
- * @returns {string[]}
- */
-const versionFiles = (name) =>
-  ['.', ...readdirSync(join(folder, name)).filter((it) => /^v\d/.test(it))].map((it) =>
-    join(folder, name, it, 'contract.ts'),
-  )
-
 /** Aliases without a meaning for readers. Their structure is written instead. */
 const STRUCTURAL = new Set(['Flat', 'ObjectOf', 'Static'])
 
@@ -84,9 +74,8 @@ class Writer {
   }
 
   /** Writes one interface with a signature for each method or query. */
-  calls(name, about, versions, described) {
-    const symbols = versions.flatMap((definitions) => definitions.getProperties())
-    const signatures = [...new Map(symbols.map((it) => [it.name, it])).values()].map((symbol) => {
+  calls(name, about, definitions, described) {
+    const signatures = definitions.getProperties().map((symbol) => {
       const [args, result] = this.#checker.getTypeArguments(this.#checker.getTypeOfSymbol(symbol))
       return `  /** ${described[symbol.name].summary} */\n  ${symbol.name}(args: ${this.type(args, '  ')}): ${this.type(result, '  ')}\n`
     })
@@ -96,10 +85,10 @@ class Writer {
 
 /** The text of src/contracts/generated/calls.ts. */
 export function contractCalls(names) {
-  const files = names.map(versionFiles)
+  const files = names.map((name) => join(folder, name, 'contract.ts'))
   const { config } = ts.readConfigFile(join(root, 'tsconfig.json'), ts.sys.readFile)
   const { options } = ts.parseJsonConfigFileContent(config, ts.sys, root)
-  const program = ts.createProgram(files.flat(), { ...options, noEmit: true, incremental: false, types: [] })
+  const program = ts.createProgram(files, { ...options, noEmit: true, incremental: false, types: [] })
   const checker = program.getTypeChecker()
   const writer = new Writer(checker)
   const titles = names.map((name) => name[0].toUpperCase() + name.slice(1))
@@ -109,9 +98,8 @@ export function contractCalls(names) {
     // A contract with several versions is a function of its rules.
     return type.getCallSignatures()[0]?.getReturnType() ?? type
   }
-  const interfaces = files.flatMap((versions, i) => {
-    const member = (name) =>
-      versions.flatMap((file) => definitionIn(file).getProperty(name) ?? []).map((it) => checker.getTypeOfSymbol(it))
+  const interfaces = files.flatMap((file, i) => {
+    const member = (name) => checker.getTypeOfSymbol(definitionIn(file).getProperty(name))
     const { methods, queries } = BUILT_IN_CONTRACTS.findLast((it) => it.name === names[i])
     return [
       writer.calls(`${titles[i]}Methods`, `Methods of the contract \`${names[i]}\`.`, member('methods'), methods),

@@ -2,40 +2,22 @@ import { expectTypeOf, it } from 'vitest'
 import { type Contract, defineMethod, type Json, type Method, type Query } from '../../src/contracts/engine/contract.ts'
 import { object } from '../../src/contracts/engine/type.ts'
 import type { fuel } from '../../src/contracts/fuel/contract.ts'
-import type { changes as fuel11 } from '../../src/contracts/fuel/v1-1/contract.ts'
-import type { changes as fuel13 } from '../../src/contracts/fuel/v1-3/contract.ts'
 import type { BuiltInCalls } from '../../src/contracts/generated/calls.ts'
 import type { governance } from '../../src/contracts/governance/contract.ts'
-import type { changes as governance24 } from '../../src/contracts/governance/v2-4/contract.ts'
-import type { changes as governance25 } from '../../src/contracts/governance/v2-5/contract.ts'
 import type { identity } from '../../src/contracts/identity/index.ts'
 import type { logbook } from '../../src/contracts/logbook/index.ts'
 import type { measuring } from '../../src/contracts/measuring/contract.ts'
-import type { changes as measuring11 } from '../../src/contracts/measuring/v1-1/contract.ts'
-import type { changes as measuring12 } from '../../src/contracts/measuring/v1-2/contract.ts'
-import type { changes as measuring13 } from '../../src/contracts/measuring/v1-3/contract.ts'
-import type { changes as measuring14 } from '../../src/contracts/measuring/v1-4/contract.ts'
-import type { changes as measuring15 } from '../../src/contracts/measuring/v1-5/contract.ts'
 import type { pki } from '../../src/contracts/pki/contract.ts'
 import type { privacy } from '../../src/contracts/privacy/index.ts'
 
 /** The compiler checks this test (`npm run check`). If it fails, run `npm run codegen`. */
 
-type Calls = Record<'methods' | 'queries', object>
-type Changed<C extends Calls, N extends Calls> = { [K in keyof Calls]: Omit<C[K], keyof N[K]> & N[K] }
-
 interface Contracts {
-  readonly fuel: Changed<Changed<typeof fuel, typeof fuel11>, typeof fuel13>
-  readonly governance: Changed<Changed<typeof governance, typeof governance24>, typeof governance25>
+  readonly fuel: ReturnType<typeof fuel>
+  readonly governance: ReturnType<typeof governance>
   readonly identity: typeof identity
   readonly logbook: typeof logbook
-  readonly measuring: Changed<
-    Changed<
-      Changed<Changed<Changed<typeof measuring, typeof measuring11>, typeof measuring12>, typeof measuring13>,
-      typeof measuring14
-    >,
-    typeof measuring15
-  >
+  readonly measuring: ReturnType<typeof measuring>
   readonly pki: ReturnType<typeof pki>
   readonly privacy: typeof privacy
 }

@@ -98,7 +98,8 @@ export async function compareVersions(
   let inForce = terms[0] as string
   const genesis = { ...genesisWith(seed % 3), contracts: { ...newest, [contract]: inForce } }
   const repeat = `ETALON_FIRST_SEED=${seed} ETALON_CALLS=1`
-  const driver = await startBoth(released, own, genesis, repeat, (entry) => coverage.add(contract, inForce, entry))
+  const observe = (entry: Entry): void => coverage.add(contract, inForce, entry)
+  const driver = await startBoth(released, own, genesis, repeat, observe, { keepsKeyOrder: true })
   // A script's set-up is refused if an earlier term has done it, and the script then continues on that state.
   driver.isLenient = true
   const world = new World(driver, seed)

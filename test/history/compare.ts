@@ -1,4 +1,4 @@
-import { observerProposal } from '../../src/contracts/governance/v2-5/records.ts'
+import { observerProposal } from '../../src/contracts/governance/observers/records.ts'
 import type { Genesis } from '../../src/protocol/types/index.ts'
 import type { Build } from './build.ts'
 import { difference } from './difference.ts'
@@ -60,21 +60,24 @@ export class Tally {
  * @param repeat tells how to repeat the run
  * @throws Error from any later step whose outcomes differ
  */
-export function startBoth(
+export async function startBoth(
   released: Build,
   own: Build,
   genesis: Genesis,
   repeat: string,
   observe: (entry: Entry) => void,
+  { keepsKeyOrder = false } = {},
 ): Promise<Driver> {
   const start = { name: repeat, genesis, probe: false }
   const machine = new Machine(own, start)
-  return Driver.start(released, start, async (entry) => {
+  const driver = await Driver.start(released, start, async (entry) => {
     const [step, outcome] = entry
     const found = difference(step, outcome, await machine.perform(step))
     if (found !== undefined) throw new Error(`the builds differ; repeat it with ${repeat}\n${found}`)
     observe(entry)
   })
+  for (const it of [machine, driver.machine]) it.keepsKeyOrder = keepsKeyOrder
+  return driver
 }
 
 /** Returns the scripts for what single random calls seldom build up, as far as a contract's version has it. */

@@ -9,7 +9,7 @@ import { type BlockStep, type Executed, fromBinary, type Outcome, type QueryStep
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString()
 
-/** Sorts the keys of objects. Their order in the answer to a query has no meaning. */
+/** Sorts the keys of objects. Their order in the answer to a query has no meaning, so no history records it. */
 const sortedJson = (value: unknown): string =>
   JSON.stringify(value, (_, it) =>
     typeof it === 'object' && it !== null && !Array.isArray(it)
@@ -22,6 +22,8 @@ export class Machine {
   readonly state = new Map<string, Uint8Array>()
   readonly networkId: Uint8Array
   readonly runtime: ReturnType<Build['createRuntime']>
+  /** Whether an answer keeps the order of its keys. */
+  keepsKeyOrder = false
   readonly #build: Build
   readonly #tree: InstanceType<Build['StateTree']>
   /** For each block, the changes that roll it back. */
@@ -102,7 +104,8 @@ export class Machine {
   async #query({ query, args, height }: QueryStep): Promise<Outcome> {
     const [contract = '', name = ''] = query.split('.')
     const answer = await this.runtime.query(contract, name, structuredClone(args), this.#reader, height)
-    return { answer: answer.ok ? { value: sortedJson(answer.value) } : { code: answer.code, detail: answer.detail } }
+    if (!answer.ok) return { answer: { code: answer.code, detail: answer.detail } }
+    return { answer: { value: this.keepsKeyOrder ? JSON.stringify(answer.value) : sortedJson(answer.value) } }
   }
 
   #rollBack(blocks: number): Outcome {

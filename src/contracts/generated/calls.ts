@@ -13,7 +13,6 @@ import type { Digest } from '../../protocol/types/view.ts'
 import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.ts'
 import type { AuditEntry } from '../engine/audit.ts'
 import type { Json, Moment, Producer } from '../engine/contract.ts'
-import type { Counting } from '../fuel/reading.ts'
 import type {
   AnalysisRecord,
   DispenserStatus,
@@ -24,9 +23,16 @@ import type {
   SuspicionBasis,
   VehicleRecord,
 } from '../fuel/records.ts'
-import type { JudgedStation } from '../fuel/v1-1/queries.ts'
-import type { StationListing, StationRegister, SurveyRecord } from '../fuel/v1-1/records.ts'
-import type { StationAnswer } from '../fuel/v1-3/queries.ts'
+import type { Counting } from '../fuel/refuels/reading.ts'
+import type {
+  JudgedStation,
+  StationAnswer,
+  StationListing,
+  StationRegister,
+  SurveyRecord,
+} from '../fuel/stations/records.ts'
+import type { Deployment } from '../governance/code/records.ts'
+import type { ObserverRecord } from '../governance/observers/records.ts'
 import type {
   CandidatesRecord,
   ParametersRecord,
@@ -35,8 +41,6 @@ import type {
   VersionsRecord,
   ViewRecord,
 } from '../governance/records.ts'
-import type { Deployment } from '../governance/v2-4/records.ts'
-import type { ObserverRecord } from '../governance/v2-5/records.ts'
 import type { MemberRecord, OrganizationRecord } from '../identity/records.ts'
 import type { DccItem, DccRecord, DccStatus } from '../logbook/records.ts'
 import type { Finding, VersionProblem } from '../measuring/algorithms/evaluation.ts'
@@ -187,6 +191,15 @@ export interface FuelMethods {
 
   /** Reports the next results of a fleet's survey, optionally with single pumps. Each replaces the organization's result and pumps for that station and product, unless the existing one is better evidence. */
   reportSurvey(args: {
+    readonly survey: string
+    readonly region: string
+    readonly from: string
+    readonly to: string
+    readonly calculation: number
+    /** Number of results in the whole report. */
+    readonly total: number
+    /** Number of results that earlier calls have reported. */
+    readonly offset: number
     readonly results: readonly {
       readonly station: string
       readonly product: 'diesel' | 'ethanol' | 'gasoline'
@@ -213,15 +226,6 @@ export interface FuelMethods {
         readonly uncertaintyPpm: number
       }
     }[]
-    readonly survey: string
-    readonly region: string
-    readonly from: string
-    readonly to: string
-    readonly calculation: number
-    /** Number of results in the whole report. */
-    readonly total: number
-    /** Number of results that earlier calls have reported. */
-    readonly offset: number
     readonly replace?: boolean
   }): {
     readonly survey: string
@@ -239,9 +243,9 @@ export interface FuelMethods {
   inspectStation(args: {
     readonly station: string
     readonly passed: boolean
-    readonly pump?: string
-    readonly dateMs?: number
     readonly note?: string
+    readonly dateMs?: number
+    readonly pump?: string
   }): {
     readonly station: string
     readonly earlierVerdict: 'inconclusive' | 'lead' | 'suspect' | null
@@ -425,33 +429,26 @@ export interface GovernanceMethods {
     readonly title: string
     readonly changes: readonly (
       | {
-          readonly kind: 'code'
-          readonly contract: string
-          readonly version: string
-          readonly code: string
-        }
-      | {
-          readonly kind: 'retire'
-          readonly contract: string
-        }
-      | {
-          readonly kind: 'cancel-switch'
-          readonly contract: string
-        }
-      | {
-          readonly kind: 'replace-admin'
+          readonly kind: 'add'
           readonly organization: string
-          readonly admin: {
-            readonly keyType: 'ed25519' | 'p256'
-            readonly publicKey: string
-            readonly name: string
-          }
-          readonly possession: string
-          readonly delayMs: number
+          readonly consensusKey: string
+          readonly peerId: string
+          readonly addresses: readonly string[]
         }
       | {
-          readonly kind: 'keep-admins'
-          readonly organization: string
+          readonly kind: 'remove'
+          readonly replica: number
+        }
+      | {
+          readonly kind: 'rotate'
+          readonly replica: number
+          readonly consensusKey: string
+        }
+      | {
+          readonly kind: 'bounds'
+          readonly transactionsMax?: number
+          readonly bytesMax?: number
+          readonly costMax?: number
         }
       | {
           readonly kind: 'admit'
@@ -473,28 +470,6 @@ export interface GovernanceMethods {
             readonly name: string
           }
           readonly possession?: string
-        }
-      | {
-          readonly kind: 'add'
-          readonly organization: string
-          readonly consensusKey: string
-          readonly peerId: string
-          readonly addresses: readonly string[]
-        }
-      | {
-          readonly kind: 'remove'
-          readonly replica: number
-        }
-      | {
-          readonly kind: 'rotate'
-          readonly replica: number
-          readonly consensusKey: string
-        }
-      | {
-          readonly kind: 'bounds'
-          readonly transactionsMax?: number
-          readonly bytesMax?: number
-          readonly costMax?: number
         }
       | {
           readonly kind: 'expel'
@@ -525,6 +500,35 @@ export interface GovernanceMethods {
           readonly version: string
           readonly code: string
           readonly from: number
+        }
+      | {
+          readonly kind: 'code'
+          readonly contract: string
+          readonly version: string
+          readonly code: string
+        }
+      | {
+          readonly kind: 'retire'
+          readonly contract: string
+        }
+      | {
+          readonly kind: 'cancel-switch'
+          readonly contract: string
+        }
+      | {
+          readonly kind: 'replace-admin'
+          readonly organization: string
+          readonly admin: {
+            readonly keyType: 'ed25519' | 'p256'
+            readonly publicKey: string
+            readonly name: string
+          }
+          readonly possession: string
+          readonly delayMs: number
+        }
+      | {
+          readonly kind: 'keep-admins'
+          readonly organization: string
         }
     )[]
     readonly expiresMs: number

@@ -1,4 +1,3 @@
-import type { Contract } from '../engine/contract.ts'
 import { versionsOf } from '../engine/version-table.ts'
 import { measuring } from './contract.ts'
 import { FORMER_TEXTS } from './retired/texts.ts'
@@ -7,4 +6,4 @@ import { VERSIONS } from './versions.ts'
 export { canRun } from './software/can-run.ts'
 
 /** All versions of the contract, oldest first. */
-export const MEASURING_VERSIONS: readonly Contract[] = versionsOf(VERSIONS, measuring, FORMER_TEXTS)
+export const MEASURING_VERSIONS = versionsOf(VERSIONS, measuring, FORMER_TEXTS)

@@ -6,5 +6,5 @@ import { VERSIONS } from './versions.ts'
 /** All versions of the contract, oldest first. */
 export const PKI_VERSIONS = versionsOf(VERSIONS, pki, FORMER_TEXTS)
 
-/** The methods of the newest version, whose schemas let a program check arguments before it submits them. */
-export const PKI_METHODS = PKI_VERSIONS.at(-1)?.methods as ReturnType<typeof pki>['methods']
+/** The newest version, with the types of its methods and queries. */
+export const newestPki = PKI_VERSIONS.at(-1) as unknown as ReturnType<typeof pki>

@@ -1,6 +1,6 @@
 import { Compile } from 'typebox/compile'
 import { explain } from '../../../contracts/engine/schema.ts'
-import { PKI_METHODS } from '../../../contracts/pki/index.ts'
+import { newestPki } from '../../../contracts/pki/index.ts'
 import type { Row } from '../../common/table/records.ts'
 import { BadRow, type Cells } from '../readers/lists/cells.ts'
 import type { ListFile } from '../readers/lists/list-file.ts'
@@ -12,7 +12,7 @@ import type { Tally } from './tally.ts'
 export type Reader = (row: Row) => AnyRequest | Refusal
 
 export function readerFor(action: AnyAction, cellsOf: (row: Row) => Cells): Reader {
-  const schema = action.schema ?? PKI_METHODS[action.method].args
+  const schema = action.schema ?? newestPki.methods[action.method].args
   const validator = Compile(schema)
   return (row) => {
     try {
