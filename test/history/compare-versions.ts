@@ -18,7 +18,6 @@ const NEIGHBOURS: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   fuel: { pki: 0.05, governance: 0.1 },
   governance: { identity: 0.1 },
   identity: { governance: 0.1 },
-  measuring: { pki: 0.03 },
   pki: { governance: 0.1 },
   privacy: { pki: 0.02 },
 }

@@ -25,7 +25,8 @@ import type { Rules } from './versions.ts'
  * that they sold, and over many vehicles the noise averages out. docs/explanation/contracts/fuel.md describes the
  * method and its limits.
  */
-export const fuel = (rules: Rules) => ({
+export const fuel = (rules: Rules) =>
+  ({
     name: 'fuel',
     summary: "Monitors fuel stations using fleets' statements, and dispensers using the vehicles that refuel at them.",
     reads: ['pki', ...when(rules.takesSurveys, IDENTITY)],
@@ -63,4 +64,4 @@ export const fuel = (rules: Rules) => ({
       survey,
     },
     settings: rules.takesSurveys ? settingsWithSurveys : settings,
-}) satisfies Definition<keyof typeof refusals>
+  }) satisfies Definition<keyof typeof refusals>

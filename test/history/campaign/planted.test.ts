@@ -1,40 +1,15 @@
 import { execFile } from 'node:child_process'
-import { cpSync, mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join, resolve, sep } from 'node:path'
 import { promisify } from 'node:util'
-import { build } from 'rolldown'
-import { describe, expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { codeHashes, THIS_BUILD } from '../build.ts'
 import { HISTORIES } from '../files.ts'
+import { bundleWith, type Edit } from '../plant.ts'
 
 /** The replay must notice a change of behaviour, and only that. Each change is planted into a temporary bundle. */
 
-/** Replaces a text in each source file that contains it. */
-type Edit = readonly [anchor: string, replacement: string]
-
 /** Returns what the replay of histories prints for a build with the edits. */
 async function replayWith(edits: readonly Edit[], names: readonly string[]): Promise<string> {
-  const folder = mkdtempSync(join(tmpdir(), 'etalon-planted-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  const file = join(folder, 'replay.mjs')
-  // The bundle finds the engine of the sandbox through the imports of the nearest package.json.
-  for (const path of ['package.json', 'dist/sandbox']) cpSync(path, join(folder, path), { recursive: true })
-  const missing = new Set(edits)
-  const transform = (code: string, id: string): string | undefined => {
-    const own = id.startsWith(resolve('src') + sep) ? edits.filter(([anchor]) => code.includes(anchor)) : []
-    for (const edit of own) missing.delete(edit)
-    return own.length === 0 ? undefined : own.reduce((text, [from, to]) => text.replaceAll(from, () => to), code)
-  }
-  const plugins = [{ name: 'plant', transform }]
-  await build({
-    input: 'test/support/replay-histories.ts',
-    platform: 'node',
-    plugins,
-    output: { file },
-    logLevel: 'silent',
-  })
-  for (const [anchor] of missing) throw new Error(`no source file contains \`${anchor}\`; update the planted change`)
+  const file = await bundleWith(edits, 'test/support/replay-histories.ts')
   return (await promisify(execFile)(process.execPath, [file, HISTORIES, ...names])).stdout
 }
 

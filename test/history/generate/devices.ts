@@ -13,23 +13,20 @@ import { sha256, type World } from './world.ts'
 
 /** The life of one instrument's software: versions of every kind, device values, changes of operator, and results. */
 
-/** The device parameters of each version that runs a program. The versions 6 and 7 run other kinds of algorithm. */
-const DECLARED: Readonly<Record<string, readonly string[]>> = {
-  '1.0.0': [],
-  '2.0.0': ['gain'],
-  '3.0.0': ['gain', 'offset'],
-  '4.0.0': ['offset'],
-  '5.0.0': ['gain'],
-}
-const VERSIONS = [...Object.keys(DECLARED), '6.0.0', '7.0.0']
+/** The device parameters of the programs, by major version. The next two run code and a built-in algorithm. */
+const DECLARED = [[], ['gain'], ['gain', 'offset'], ['offset'], ['gain']]
+const [NARROW, CODE, BUILT_IN] = [4, 5, 6]
+
+const majorOf = (version: string): number => Number.parseInt(version, 10)
+const namesOf = (version: string): readonly string[] => DECLARED[majorOf(version)] ?? []
 
 const valuesOf = (version: string, draw: (name: string) => number | undefined) =>
-  Object.fromEntries((DECLARED[version] ?? []).map((name) => [name, draw(name)]))
+  Object.fromEntries(namesOf(version).map((name) => [name, draw(name)]))
 
 function proposal(world: World, version: string, terms: object): Call {
   const more = { software: 'heat', allowedFrom: world.maybe(0.2, world.driver.height + world.below(40)), ...terms }
-  if (version === '6.0.0') return proposeCode(algorithmFile('a'), version, more)
-  if (version !== '7.0.0') {
+  if (majorOf(version) === CODE) return proposeCode(algorithmFile('a'), version, more)
+  if (majorOf(version) !== BUILT_IN) {
     const deviceValues = 'deviceParameters' in terms ? JSON.stringify(valuesOf(version, () => 0)) : undefined
     const vectors = [{ rawData: sha256(VECTOR), result: resultOf(6), deviceValues }]
     return proposeProgram(PROGRAM, version, { ...more, vectors, profile: deviceValues && 1 })
@@ -41,8 +38,8 @@ function proposal(world: World, version: string, terms: object): Call {
 /** Proposes a version, and has it approved. An approval does not always cite what the proposal declares. */
 async function release(world: World, version: string): Promise<void> {
   const { driver } = world
-  const names = 'calibrate' in contractOf(driver, 'measuring').methods ? (DECLARED[version] ?? []) : []
-  const deviceParameters = names.map((name) => ({ name, minimum: -5, maximum: version === '5.0.0' ? 1 : 5 }))
+  const names = 'calibrate' in contractOf(driver, 'measuring').methods ? namesOf(version) : []
+  const deviceParameters = names.map((name) => ({ name, minimum: -5, maximum: majorOf(version) === NARROW ? 1 : 5 }))
   const retired = ['gain', 'offset'].filter((name) => !names.includes(name) && world.chance(0.6))
   const terms = {
     ...(names.length > 0 && { deviceParameters }),
@@ -54,18 +51,18 @@ async function release(world: World, version: string): Promise<void> {
   await driver.block(world.mostly(cited, [...approvals, ...cited]))
 }
 
-function result(world: World, { system, instrument, operator }: SystemRecord, version: string, counter: number): Call {
+function result(world: World, record: SystemRecord, version: string, counter: number): Call {
+  const { system, instrument, operator } = record
   const { driver } = world
   const from = world.mostly(operator, 'grid', 'oil')
-  if (version === '7.0.0' && instrument === undefined && world.chance(0.8))
+  if (majorOf(version) === BUILT_IN && instrument === undefined && world.chance(0.8))
     return call('measuring.measure', from, { system, version, inputs: { brake: CAR } })
-  if (!(version in DECLARED) || world.chance(0.05)) {
-    const inputs = version === '7.0.0' ? { brake: CAR } : { gram: 700 }
+  if (majorOf(version) >= CODE || world.chance(0.05)) {
+    const inputs = majorOf(version) === BUILT_IN ? { brake: CAR } : { gram: 700 }
     const signedCounter = world.mostly(counter, counter + 1)
     const { method, args } = measureSigned(driver, system, signedCounter, inputs, { version })
     return call(method, from, { ...(args as object), signed: { ...(args as { signed: object }).signed, counter } })
   }
-  const record = driver.get<SystemRecord>(`measuring/systems/${system}`) as SystemRecord
   const stored = driver.get<CalibrationRecord>(deviceValuesKey(record))?.values ?? {}
   const values = valuesOf(version, (name) => world.mostly(stored[name] ?? 0, world.between(0, 2)))
   const forged = { parametersHash: parametersHash(nativeSuite, { k: 4, ...values }) }
@@ -75,33 +72,38 @@ function result(world: World, { system, instrument, operator }: SystemRecord, ve
 
 export async function runDevices(world: World, rounds: number): Promise<void> {
   const { driver } = world
-  const { methods } = contractOf(driver, 'measuring')
+  const { methods, version: contractVersion } = contractOf(driver, 'measuring')
+  // Most software is proposed under the contract's current version, and some under an earlier one.
+  const [, ownMinor] = contractVersion.split('.')
   await installProgram(driver)
-  const registration = { system: 'bought', software: 'heat', instrument: 'sensor' }
+  const resumption = call('pki.resume', 'ptb', { instrument: 'sensor', case: 'recall' })
+  const registration = { system: 'bought', software: 'heat' }
   for (let round = 0; round < rounds; round++) {
-    const version = world.pick(VERSIONS)
+    const version = `${world.below(BUILT_IN + 1)}.${world.mostly(ownMinor, world.between(2, 5))}.1`
     if (driver.get(`measuring/software/heat/${version}`) === undefined) await release(world, version)
     const system = driver.get<SystemRecord>(`measuring/systems/${world.mostly('metered', 'flat', 'bought')}`)
     if (system === undefined) continue
     // Counters grow with the height, also from one run to the next.
     const counter = Math.max(1, driver.height + world.mostly(0, -3, -40))
     const calls = [result(world, system, version, counter)]
-    if (methods.calibrate !== undefined && DECLARED[version]?.length && world.chance(0.5)) {
+    if (methods.calibrate !== undefined && namesOf(version).length > 0 && world.chance(0.5)) {
       const values = JSON.stringify(valuesOf(version, () => world.mostly(world.between(0, 2), undefined, 6)))
+      const isFirst = driver.get(deviceValuesKey(system)) === undefined
       const isDated = methods.calibrate.args.properties?.fromCounter !== undefined && world.chance(0.7)
       const args = { system: system.system, version, values, reason: 'drift' }
       const dated = { ...args, fromCounter: isDated ? counter + world.mostly(0, 5, 1 - counter) : undefined }
-      calls.unshift(call('measuring.calibrate', world.mostly('body', 'maker', 'maker', 'watch', 'rival'), dated))
+      calls.unshift(
+        call('measuring.calibrate', world.mostly(isFirst ? 'maker' : 'body', 'maker', 'watch', 'rival'), dated),
+      )
     }
-    const operator = world.pick(['grid', 'grid', 'oil', 'rival'])
+    const operator = world.pick(['grid', 'grid', 'grid', 'oil', 'rival'])
     const rare = [
       [call('pki.transfer', 'inmetro', { instrument: 'sensor', operator })],
-      [call('measuring.register', operator, registration)],
+      [call('measuring.register', operator, { ...registration, instrument: world.mostly('sensor', 'nothing') })],
       [call('measuring.withdraw', 'body', { software: 'heat', version, reason: 'replaced' })],
-      [call('pki.suspend', 'ptb', { instrument: 'sensor', reason: 'recall' }), ...calls],
+      [call('pki.suspend', 'ptb', { instrument: 'sensor', reason: 'recall' }), ...calls, resumption],
     ]
     await driver.block([...calls, ...(world.chance(0.1) ? world.pick(rare) : [])])
-    if (world.chance(0.2)) await driver.block([call('pki.resume', 'ptb', { instrument: 'sensor', case: 'recall' })])
     await driver.ask('measuring.system', { system: system.system })
   }
 }

@@ -37,7 +37,12 @@ export async function runToLimits(world: World): Promise<void> {
   }
   await driver.block([...enliven(instrument, world.key('p256')), on('endorse', 'body', {})])
   await driver.block(world.several(3, 3, addition))
-  const [count, repeated] = world.pick([[16, replacement], [24, suspension], [90, renewal], [34, licence]] as const)
+  const [count, repeated] = world.pick([
+    [16, replacement],
+    [24, suspension],
+    [90, renewal],
+    [34, licence],
+  ] as const)
   if (repeated !== licence || 'license' in methods) await driver.block(world.several(count, count, repeated))
   await driver.block([on('resume', 'inmetro', {}), suspension(0), replacement(), on('retire', 'maker', {})])
   if (world.chance(0.8)) return

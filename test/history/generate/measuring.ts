@@ -74,7 +74,9 @@ const approve: Drafter = (world) => {
 }
 
 const measure: Drafter = (world) => {
-  const { software, version } = someVersion(world, (it) => it.approved !== null && it.withdrawn === null) ?? {}
+  const isBuiltIn = (it: SoftwareRecord): boolean => ALGORITHMS.includes(it.algorithm)
+  const { software, version } =
+    someVersion(world, (it) => isBuiltIn(it) && it.approved !== null && it.withdrawn === null) ?? {}
   const system = world.some<SystemRecord>('measuring/systems', (it) => it.software === software && it.retired === null)
   if (system === undefined || software === undefined) return undefined
   const inputs = { [software]: inputsOf(world, software) }
@@ -107,7 +109,11 @@ export const MEASURING: Repertoire = {
     ],
     retire: [
       1,
-      (world) => ({ from: world.mostly('grid', 'ptb', 'lab'), args: { system: system(world), reason: 'old' } }),
+      (world) => {
+        // Scripts depend on their own systems.
+        const drawn = world.some<SystemRecord>('measuring/systems', (it) => it.system.startsWith('system-'))
+        return { from: world.mostly('grid', 'ptb', 'lab'), args: { system: drawn?.system ?? 'nothing', reason: 'old' } }
+      },
     ],
     measure: [16, measure],
   },

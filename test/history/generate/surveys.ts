@@ -47,8 +47,7 @@ export const enactRules = (driver: Driver, changed: object): Promise<void> =>
   enact(driver, settingsChange(driver, 'fuel', { surveys: { ...SURVEY_RULES, ...changed } }))
 
 /** Returns whether the network started with fuel 1.2.0 or later, which knows owners, dates and recent months. */
-export const spansYears = ({ versions }: Driver): boolean =>
-  !['1.0.0', '1.1.0'].includes(versions.fuel ?? '1.0.0')
+export const spansYears = ({ versions }: Driver): boolean => !['1.0.0', '1.1.0'].includes(versions.fuel ?? '1.0.0')
 
 /** Returns whether the network started with fuel 1.3.0 or later, which knows pumps. */
 export const hasPumps = (driver: Driver): boolean => spansYears(driver) && driver.versions.fuel !== '1.2.0'
@@ -63,7 +62,9 @@ export function pump(number: number, deviationPpm: number, more: object = {}) {
 function somePumps(world: World): object {
   if (!hasPumps(world.driver) || world.chance(0.3)) return {}
   const pumps = Array.from({ length: world.below(5) }, (_, i) =>
-    pump(world.chance(0.03) ? 1 : i + 1, world.between(-15_000, 15_000) - (i === 0 ? 60_000 : 0), { method: world.pick(METHODS) }),
+    pump(world.chance(0.03) ? 1 : i + 1, world.between(-15_000, 15_000) - (i === 0 ? 60_000 : 0), {
+      method: world.pick(METHODS),
+    }),
   )
   return { pumps, uncreditedPpm: world.maybe(0.3, -world.below(120_000)) }
 }
