@@ -51,11 +51,8 @@ export const when = <const T extends readonly unknown[]>(applies: boolean, ...it
  * Returns today's method or query if a rule applies, and otherwise the one that it replaced. Call types describe the
  * newest version, so the result has today's type.
  */
-export const either = <Call extends Method | Query>(
-  applies: boolean,
-  today: Call,
-  retired: Method | Query,
-): NoInfer<Call> => (applies ? today : (retired as Call))
+export const either = <Call extends Method | Query>(applies: boolean, today: Call, retired: Method | Query): Call =>
+  applies ? today : (retired as Call)
 
 /**
  * Returns the fields if a rule applies, and otherwise none. Their type stays the same, because the generated call types

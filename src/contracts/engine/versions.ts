@@ -155,8 +155,8 @@ export class Versions {
   }
 
   /**
-   * Returns the cost that a transaction is charged in a block. Only deployed code and versions derived with
-   * `nextVersion` use their own costs. All others use the initial version's costs, because release 0.1.0 did so and its
+   * Returns the cost that a transaction is charged in a block. Only deployed code and versions that follow
+   * another use their own costs. All others use the initial version's costs, because release 0.1.0 did so and its
    * blocks must still replay.
    */
   costUnder(inForce: Registered | undefined, transaction: Transaction): number {

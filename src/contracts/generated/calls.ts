@@ -2183,12 +2183,6 @@ export interface PkiQueries {
   /** Instrument records after the id `after`, in ascending order, as many as fit in one response. An empty list marks the end. */
   directory(args: { readonly after?: string }): readonly InstrumentRecord[]
 
-  /** Each organization's current archive with its latest closing, starting after the name `after`. */
-  archives(args: { readonly after?: string; readonly limit?: number }): readonly ArchiveRecord[]
-
-  /** An organization's archive by number, even if it has ended, or null if there is none. */
-  archive(args: { readonly organization: string; readonly archive: number }): ArchiveRecord | null
-
   /** Instruments with exactly this serial number, in the format of the `instruments` query. */
   bySerial(args: { readonly serial: string; readonly limit?: number; readonly after?: string }): readonly {
     readonly instrument: string
@@ -2198,6 +2192,12 @@ export interface PkiQueries {
     readonly keys: number
     readonly status: KeyStatus
   }[]
+
+  /** Each organization's current archive with its latest closing, starting after the name `after`. */
+  archives(args: { readonly after?: string; readonly limit?: number }): readonly ArchiveRecord[]
+
+  /** An organization's archive by number, even if it has ended, or null if there is none. */
+  archive(args: { readonly organization: string; readonly archive: number }): ArchiveRecord | null
 
   /** The instruments that name a type approval, sorted by id. Pass `next` as `after` until it is null, even if a page is empty. Summed over all pages, `withoutApproval` counts the instruments of the same type and manufacturer that name no approval. */
   byApproval(args: { readonly approval: string; readonly limit?: number; readonly after?: string }): {
@@ -2211,16 +2211,6 @@ export interface PkiQueries {
     readonly withoutApproval: number
     readonly next: string | null
   }
-
-  /** A repairer's licence with all its terms. */
-  licence(args: { readonly repairer: string }): LicenceRecord
-
-  /** Repairers sorted by id, with the instrument types that they may repair at `timeMs`. */
-  licences(args: { readonly timeMs: number; readonly limit?: number; readonly after?: string }): readonly {
-    readonly repairer: string
-    readonly issuer: string
-    readonly kinds: readonly string[]
-  }[]
 
   /** An instrument's legal status at a given time, as known now or at a given height. */
   legalStatus(args: { readonly instrument: string; readonly timeMs: number; readonly knownAtHeight?: number }): {
@@ -2266,6 +2256,16 @@ export interface PkiQueries {
     readonly due: number
     readonly next: string | null
   }
+
+  /** A repairer's licence with all its terms. */
+  licence(args: { readonly repairer: string }): LicenceRecord
+
+  /** Repairers sorted by id, with the instrument types that they may repair at `timeMs`. */
+  licences(args: { readonly timeMs: number; readonly limit?: number; readonly after?: string }): readonly {
+    readonly repairer: string
+    readonly issuer: string
+    readonly kinds: readonly string[]
+  }[]
 }
 
 /** Methods of the contract `privacy`. */
