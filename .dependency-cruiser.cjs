@@ -1,5 +1,9 @@
-/** The folders of src/apps, from the bottom up. `common/` lies below them, and holds what they share. */
+/** The folders of src/apps that applications share, from the bottom up. */
+const LIBRARIES = [['unwrap', 'x509', 'postgres', 'ledger-format-2', 'reporting', 'verdicts'], ['tables']]
+
+/** The folders of src/apps, from the bottom up. */
 const APPLICATIONS = [
+  ...LIBRARIES,
   ['records', 'logbook', 'code', 'proposals', 'certificates', 'timestamp', 'fuel'],
   ['bills', 'measuring', 'privacy'],
   ['meters', 'gateway', 'evidence'],
@@ -19,7 +23,6 @@ const LAYERS = [
   ['replica'],
   ['adversary'],
   ['client', 'node/api', 'node', 'sim'],
-  ['apps/common'],
   ...APPLICATIONS.map((names) => names.map((name) => `apps/${name}`)),
   ['entries'],
   ['cli'],
@@ -99,15 +102,84 @@ const subsystemRules = SUBSYSTEMS.flatMap((names, layer) =>
 )
 
 /** These name single files, so that a program loads and type-checks no more than the package exports. */
-const PUBLIC_INTERFACE = '^src/(entries/|apps/evidence/interface\\.ts$)'
+const PUBLIC_INTERFACE = '^src/(entries/|index\\.ts$|apps/evidence/interface\\.ts$)'
 
-/** Other code imports only an application's `index.ts`, or the dashboard its `browser.ts`. */
-const applicationRules = APPLICATIONS.flat().map((name) => ({
-  name: `apps/${name}-is-used-through-its-index`,
-  severity: 'error',
-  from: { path: '^(src|dashboard)/', pathNot: [`^src/apps/${name}/`, PUBLIC_INTERFACE] },
-  to: { path: `^src/apps/${name}/`, pathNot: `^src/apps/${name}/(index|browser)\\.ts$` },
-}))
+/**
+ * The files whose types may be imported without their index. The package's declarations and the dashboard need them,
+ * and the indexes would bring along the types of Fastify and of other bundled packages.
+ */
+const PUBLIC_TYPES = [
+  '^src/node/api/(attester|responses|service-status)\\.ts$',
+  '^src/node/config/(config|network-files)\\.ts$',
+  '^src/node/embedded/types\\.ts$',
+  '^src/node/services/types\\.ts$',
+  '^src/apps/x509/(report|trust)\\.ts$',
+]
+
+/**
+ * Returns the rules that make other code import only a folder's `index.ts`, or the dashboard its `browser.ts`.
+ * @param exempt other files that may name single files
+ * @param to narrows the imports that the rules apply to
+ */
+function indexRules(name, exempt = [], to = {}) {
+  const inside = `^src/${name}/`
+  const rule = { name: `${name}-is-used-through-its-index`, severity: 'error' }
+  const from = { path: '^(src|dashboard)/', pathNot: [inside, PUBLIC_INTERFACE, ...exempt] }
+  const types = PUBLIC_TYPES.filter((path) => path.startsWith(inside))
+  const files = { ...to, path: inside, pathNot: [`${inside}(index|browser)\\.ts$`, ...types] }
+  const values = { ...to, path: types, dependencyTypesNot: ['type-only'] }
+  return (types.length === 0 ? [files] : [files, values]).map((to) => ({ ...rule, from, to }))
+}
+
+/** A dynamic import may name a single file of a library, which keeps that file out of the importer's chunk. */
+const applicationRules = APPLICATIONS.flat().flatMap((name) =>
+  indexRules(`apps/${name}`, [], LIBRARIES.flat().includes(name) ? { dynamic: false } : {}),
+)
+
+/** The folders of src/node, from the bottom up. Its own files lie between `startup/` and `cluster/`. */
+const NODE = [
+  ['api', 'keys', 'machine', 'governance'],
+  ['monitoring', 'forwarding', 'embedded'],
+  ['config', 'services'],
+  ['identity', 'joining', 'storage', 'workers'],
+  ['checkup'],
+  ['startup'],
+  ['cluster'],
+]
+
+/** A worker thread is an entry point too. Run from the sources, it would load everything behind an index. */
+const NODE_WORKER = '^src/node/workers/signature-worker\\.ts$'
+
+const nodeRules = [
+  ...NODE.flatMap((names, layer) =>
+    names.flatMap((name) => {
+      const notBelow = NODE.slice(layer).flat()
+      const folders = notBelow.filter((other) => other !== name).map((other) => `^src/node/${other}/`)
+      // The steps of `startup/` implement `interface.ts`, and `cluster/` starts whole nodes.
+      const files = { cluster: [], startup: ['^src/node/(?!interface\\.ts$)[^/]+$'] }[name] ?? ['^src/node/[^/]+$']
+      const path = [...folders, ...files]
+      const onlyBelow = {
+        name: `node/${name}-knows-only-folders-below`,
+        severity: 'error',
+        from: { path: `^src/node/${name}/` },
+        to: { path },
+      }
+      return [...(path.length === 0 ? [] : [onlyBelow]), ...indexRules(`node/${name}`, [NODE_WORKER])]
+    }),
+  ),
+  {
+    name: 'a-node-knows-no-cluster',
+    severity: 'error',
+    from: { path: '^src/node/[^/]+$' },
+    to: { path: '^src/node/cluster/' },
+  },
+  {
+    name: 'node-is-used-through-its-index',
+    severity: 'error',
+    from: { path: '^(src|dashboard)/', pathNot: ['^src/node/', PUBLIC_INTERFACE] },
+    to: { path: '^src/node/(?!index\\.ts$)[^/]+$' },
+  },
+]
 
 const PURE = ['base', 'sealed', 'protocol/types', 'protocol/chain', 'metrology', 'consensus', 'contracts'].map(folder)
 
@@ -116,12 +188,19 @@ module.exports = {
     ...upwards,
     ...sideways,
     ...subsystemRules,
+    ...nodeRules,
     ...applicationRules,
+    {
+      name: 'every-folder-of-the-node-has-a-layer',
+      severity: 'error',
+      from: {},
+      to: { path: `^src/node/(?!(${NODE.flat().join('|')})/)[^/]+/` },
+    },
     {
       name: 'every-application-has-a-layer',
       severity: 'error',
       from: {},
-      to: { path: `^src/apps/(?!(common|${APPLICATIONS.flat().join('|')})/)` },
+      to: { path: `^src/apps/(?!(${APPLICATIONS.flat().join('|')})/)` },
     },
     {
       name: 'only-the-dashboard-uses-browser-indexes',
@@ -216,8 +295,8 @@ module.exports = {
     {
       name: 'format-2-loads-only-for-its-files',
       severity: 'error',
-      from: { path: '^src/', pathNot: '^src/apps/common/ledger-format-2/' },
-      to: { path: '^src/apps/common/ledger-format-2/', dynamic: false, dependencyTypesNot: ['type-only'] },
+      from: { path: '^src/', pathNot: '^src/apps/ledger-format-2/' },
+      to: { path: '^src/apps/ledger-format-2/', dynamic: false, dependencyTypesNot: ['type-only'] },
     },
     {
       name: 'only-ingress-verifies',

@@ -8,8 +8,8 @@ import { otherBuild } from '../src/apps/operations/running-checkup.ts'
 import { RELEASE } from '../src/base/release.ts'
 import { buildLines } from '../src/cli/status/build-lines.ts'
 import { buildFinding } from '../src/node/checkup/build-checkup.ts'
-import { sumsOf, sumsText } from '../src/node/files/program-files.ts'
 import { readBuildIdentity } from '../src/platform/build-identity.ts'
+import { sumsOf, sumsText } from '../src/platform/program-files.ts'
 import { stateOf } from './cli/states.ts'
 
 const HASH = 'a'.repeat(64)

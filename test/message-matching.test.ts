@@ -20,7 +20,7 @@ const MATCHES = [
 /** The files that may match messages, by reason, with the number of lines that do. */
 const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   'the message comes from LevelDB, PostgreSQL, `fetch` or the operating system': {
-    'src/apps/common/postgres/permanent-errors.ts': 1,
+    'src/apps/postgres/permanent-errors.ts': 1,
     'src/base/disk-full.ts': 1,
     'src/client/transport/dial-errors.ts': 1,
     'src/ledger/blocks/content-store.ts': 1,
@@ -35,7 +35,7 @@ const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, number>>>> = {
     'src/metrology/formats/containers/container.ts': 2,
   },
   'the match only adapts the text for display': {
-    'src/apps/common/table/records.ts': 1,
+    'src/apps/tables/records.ts': 1,
     'src/apps/fuel/surveys/pool/member.ts': 1,
   },
   'the campaign checks the code and the remedy that an operator reads': {

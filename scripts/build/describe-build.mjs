@@ -9,7 +9,7 @@ import {
   SUMS_FILE,
   sumsOf,
   sumsText,
-} from '../../dist/src/node/files/program-files.js'
+} from '../../dist/src/platform/program-files.js'
 import { installedPackage, recordedPackages } from './bundled-packages.mjs'
 import { sbomText } from './sbom.mjs'
 import { shippedModules } from './unreached.mjs'

@@ -54,12 +54,14 @@ const PLANTED = [
   ['client', "import 'src/apps/bills/index.ts'", 'the-engine-and-the-sdk-know-no-application'],
   ['cli', "import 'src/apps/fuel/commitments.ts'", 'apps/fuel-is-used-through-its-index'],
   ['apps/gateway', "import 'src/apps/records/pki.ts'", 'apps/records-is-used-through-its-index'],
-  ['apps/common', "import 'src/apps/records/index.ts'", 'apps/common-knows-nothing-above'],
+  ['apps/unwrap', "import 'src/apps/tables/index.ts'", 'apps/unwrap-knows-nothing-above'],
   ['apps/logbook', "import 'src/apps/records/index.ts'", 'apps/logbook-does-not-know-its-neighbours'],
   ['apps', "import './other.ts'", 'every-application-has-a-layer'],
   ['cli', "import 'src/apps/code/browser.ts'", 'only-the-dashboard-uses-browser-indexes'],
   ['base', "import 'src/base/crypto/index.ts'", 'base-knows-nothing-above'],
   ['node/api', "import 'src/node/interface.ts'", 'node/api-does-not-know-its-neighbours'],
+  ['node/keys', "import 'src/node/machine/index.ts'", 'node/keys-knows-only-folders-below'],
+  ['cli', "import 'src/node/machine/disk.ts'", 'node/machine-is-used-through-its-index'],
   ['node', "import type { B } from './other.ts'\nexport type A = B[]", 'no-cycles'],
 ]
 for (const [parent, code, rule] of PLANTED) {

@@ -54,3 +54,19 @@ export function refuseCostly(text: string, limits: JsonLimits, what: string): vo
   const remedy = 'Do not rely on it, because etalon writes no such file. Ask for the original.'
   throw new EtalonError('proof/too-large', `${what} has ${excess}`, { remedy })
 }
+
+/** The highest limits that any file has. */
+const ANY_JSON = { ...PROOF_JSON, depthMax: VALUE_DEPTH_MAX, exemptDepthMax: Number.POSITIVE_INFINITY }
+
+/**
+ * Parses JSON, and returns `undefined` if it is invalid or too costly. Duplicate keys are harmless here, because each record's
+ * content is protected by its signature.
+ */
+export function parseJson(text: string): unknown {
+  if (jsonExcess(text, ANY_JSON) !== undefined) return undefined
+  try {
+    return JSON.parse(text)
+  } catch {
+    return undefined
+  }
+}

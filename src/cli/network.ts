@@ -1,11 +1,12 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { parseJson } from '../metrology/formats/containers/json-span.ts'
+import { parseJson } from '../base/file-json.ts'
 import { hostAndPort } from '../net/host-and-port.ts'
-import { readGenesisFile, readTextFile } from '../node/files/whole-file.ts'
+import { readTextFile } from '../platform/whole-file.ts'
 import type { Genesis } from '../protocol/types/index.ts'
 import type { NetworkOptions } from './command.ts'
 import { type Context, currentContext } from './connect/contexts.ts'
+import { readGenesisFile } from './files/genesis-file.ts'
 import { usage } from './output.ts'
 
 export interface Endpoint {

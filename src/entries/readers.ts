@@ -8,8 +8,6 @@
  * @module etalon/readers
  */
 
-export type { DroppedLines } from '../apps/common/table/dropped.ts'
-export { type PartOptions, tableTextOf } from '../apps/common/table/records.ts'
 export * from '../apps/fuel/tank/index.ts'
 export { readIntervals } from '../apps/meters/readers/intervals/index.ts'
 export type { Intervals } from '../apps/meters/readers/intervals/intervals.ts'
@@ -18,4 +16,6 @@ export type { MarkedValues } from '../apps/meters/readers/intervals/statuses.ts'
 export type { Unit } from '../apps/meters/readers/intervals/units.ts'
 export type { Direction } from '../apps/meters/readers/intervals/words.ts'
 export * from '../apps/meters/readers/lists/index.ts'
+export type { DroppedLines } from '../apps/tables/dropped.ts'
+export { type PartOptions, tableTextOf } from '../apps/tables/records.ts'
 export { EtalonError } from '../base/errors.ts'

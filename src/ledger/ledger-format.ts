@@ -14,7 +14,7 @@ import { reading } from './level/storage.ts'
 import { CONTENTS_FOLDER } from './tables/table-list.ts'
 
 /**
- * The base ledger format. Format 2 is read by src/apps/common/ledger-format-2/, and formats 1, 3 and 4 were never released.
+ * The base ledger format. Format 2 is read by src/apps/ledger-format-2/, and formats 1, 3 and 4 were never released.
  */
 export const LEDGER_FORMAT = 5
 /** Format 5 plus a page journal. It applies only while the journal has rows. */

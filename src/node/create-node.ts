@@ -4,23 +4,33 @@ import { claimLedger } from '../ledger/index.ts'
 import type { Ledger, Logger, Transport } from '../protocol/ports.ts'
 import type { ReplicaInfo } from '../protocol/types/index.ts'
 import type { Replica, ReplicaContext } from '../replica/index.ts'
-import type { Attester } from './api/attester.ts'
-import { createApi, ServiceReplies } from './api/index.ts'
-import { unknownPeersText } from './checkup/unknown-peers.ts'
-import type { NodeConfig } from './config/config.ts'
-import { attestationOptions } from './config/config-defaults.ts'
-import { nodeReplica } from './embedded/node-replica.ts'
-import { programServices } from './embedded/services.ts'
+import type { Attester } from './api/index.ts'
+import { createApi } from './api/index.ts'
+import { unknownPeersText } from './checkup/index.ts'
+import type { NodeConfig } from './config/index.ts'
+import { attestationOptions } from './config/index.ts'
+import { countStop } from './identity/index.ts'
 import type { Node, NodeReplica } from './interface.ts'
-import type { CounterMap } from './monitoring/counters.ts'
-import { droppedLines } from './monitoring/standard-streams.ts'
-import { type Adapters, type Assembly, assembleReplica } from './startup/assemble-replica.ts'
-import { claimIdentity } from './startup/claim-identity.ts'
-import { createDataFolder, openStorage } from './startup/open-storage.ts'
-import { createPeerNetwork, type PeerNetwork } from './startup/peer-network.ts'
-import { beginRun, type Run } from './startup/run-note.ts'
-import { type Closable, prepare, type Setup, type TunedOptions } from './startup/setup.ts'
-import { countStop } from './startup/starts.ts'
+import type { CounterMap } from './monitoring/index.ts'
+import { droppedLines } from './monitoring/index.ts'
+import { ServiceReplies } from './services/index.ts'
+import {
+  type Adapters,
+  type Assembly,
+  assembleReplica,
+  type Closable,
+  claimIdentity,
+  createDataFolder,
+  createPeerNetwork,
+  nodeReplica,
+  openStorage,
+  type PeerNetwork,
+  prepare,
+  programServices,
+  type Setup,
+  type TunedOptions,
+} from './startup/index.ts'
+import { beginRun, type Run } from './storage/index.ts'
 
 export type { TunedOptions }
 

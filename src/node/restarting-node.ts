@@ -3,9 +3,9 @@ import { isDiskFull } from '../base/disk-full.ts'
 import { DAY_MS } from '../base/units.ts'
 import { isFailedCompaction } from '../ledger/index.ts'
 import { FREE_BYTES_MIN, ROOM_CHECK_MS } from '../replica/index.ts'
-import type { NodeConfig } from './config/config.ts'
+import type { NodeConfig } from './config/index.ts'
 import { type NodeParts, startNode, type TunedOptions } from './create-node.ts'
-import { diskOf } from './machine/disk.ts'
+import { diskOf } from './machine/index.ts'
 
 /** The minimum time between two restarts to replace damaged tables, in ms. */
 const REPLACEMENT_INTERVAL_MS = 10_000

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { readEach } from '../../src/apps/common/read-each.ts'
 import { readListings } from '../../src/apps/fuel/surveys/listings.ts'
 import { instrumentPages } from '../../src/apps/meters/instrument-pages.ts'
+import { readEach } from '../../src/base/read-each.ts'
 import { Distance } from '../support/distance.ts'
 
 describe('readEach', () => {

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 import { expect, it } from 'vitest'
-import { tableText } from '../../src/apps/common/table/records.ts'
+import { tableText } from '../../src/apps/tables/records.ts'
 import { guessEncoding } from '../../src/base/file-text.ts'
 import { recordFileText } from '../../src/metrology/formats/containers/file-text.ts'
 

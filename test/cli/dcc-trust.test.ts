@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest'
 import { readCertificateFile, reportSignature } from '../../src/apps/certificates/dcc/file.ts'
-import type { SignatureReport } from '../../src/apps/common/x509/report.ts'
-import { readCertificates, readRevocationLists } from '../../src/apps/common/x509/trust.ts'
+import type { SignatureReport } from '../../src/apps/x509/report.ts'
+import { readCertificates, readRevocationLists } from '../../src/apps/x509/trust.ts'
 import { signedContainer } from '../support/signed-container.ts'
 import {
   FROM_MS,

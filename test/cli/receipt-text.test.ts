@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { summarize } from '../../src/apps/common/receipt-summary.ts'
+import { summarize } from '../../src/apps/verdicts/receipt-summary.ts'
 import { receiptText } from '../../src/cli/text/receipt-text.ts'
 import type { ProvenReceipt } from '../../src/entries/client.ts'
 import type { ReplicaInfo } from '../../src/protocol/types/index.ts'

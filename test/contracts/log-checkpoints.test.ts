@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { nativeSuite } from '../../src/base/crypto/native.ts'
 import { BUILT_IN_CONTRACTS, codeHashOf, defineLog } from '../../src/contracts/index.ts'
-import { attestedIn, stableIn } from '../../src/node/embedded/log/checkpoints/log-state.ts'
+import { attestedIn, stableIn } from '../../src/node/services/checkpoints/log-state.ts'
 import { testReplica } from '../support/in-process.ts'
 import { Chain, genesisOf } from './support.ts'
 

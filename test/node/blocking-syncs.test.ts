@@ -8,8 +8,8 @@ const BLOCKING = {
   // Helpers
   'platform/files.ts': ['syncFolderOf'],
   'platform/private-files.ts': ['writeNewSynced'],
-  'node/files/create-file.ts': ['createFile'],
-  'node/files/new-file.ts': ['writeNewFile', 'writeNewJson'],
+  'platform/create-file.ts': ['createFile'],
+  'platform/new-file.ts': ['writeNewFile', 'writeNewJson'],
   'platform/replace-file.ts': ['replaceFile'],
   'ledger/level/keep-file.ts': ['linkOrCopy'],
   // The key file
@@ -28,11 +28,11 @@ const BLOCKING = {
   'ledger/level/torn-bytes.ts': [],
   'ledger/tables/table-repair.ts': [],
   'node/create-node.ts': [],
-  'node/keys/writable-keys.ts': ['withWritableKeys'],
+  'node/identity/writable-keys.ts': ['withWritableKeys'],
   'node/startup/claim-identity.ts': [],
   'node/startup/open-storage.ts': [],
   'node/startup/setup.ts': [],
-  'node/startup/starts.ts': ['countStart', 'countStop'],
+  'node/identity/starts.ts': ['countStart', 'countStop'],
   'node/storage/missing-contracts.ts': ['noteContracts'],
   // Commands, which have a process of their own
   'node/config/network-files.ts': [],

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createServer } from 'node:tls'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { LinkCertificates } from '../../src/node/monitoring/link-certificates.ts'
+import { LinkCertificates } from '../../src/node/joining/link-certificates.ts'
 import { Scheduler } from '../../src/sim/scheduler.ts'
 import { writeCertificate } from '../support/tls-files.ts'
 

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { Level } from 'level'
 import { describe, expect, it } from 'vitest'
 import { readManifest } from '../../src/ledger/level/level-manifest.ts'
-import { beginRun } from '../../src/node/startup/run-note.ts'
+import { beginRun } from '../../src/node/storage/run-note.ts'
 import { temporaryFolder } from '../cli/support.ts'
 import { silent } from '../support/in-process.ts'
 

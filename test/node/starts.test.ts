@@ -1,8 +1,8 @@
 import { chmodSync, cpSync, mkdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { readConfig } from '../../src/node/config/config.ts'
+import { areVotesLost, countStart } from '../../src/node/identity/starts.ts'
 import { readReplicaKeys, writeReplicaKeys } from '../../src/node/keys/keystore.ts'
-import { areVotesLost, countStart } from '../../src/node/startup/starts.ts'
 import { soleNode } from '../support/real-network.ts'
 import type { RealNode } from '../support/real-node.ts'
 

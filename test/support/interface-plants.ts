@@ -229,7 +229,7 @@ export const CHANGES: Readonly<Record<string, Plant>> = {
     'answers GET /v1/blocks/1/receipts?following: has lost .following=array',
   ],
   "a removed member of a log's checkpoints": [
-    'node/embedded/log/registry/log-registry.js',
+    'node/services/registry/log-registry.js',
     'stable, stalled }',
     'stable, overdue: stalled }',
     'answers service GET /v1/status .checkpoints []: has lost .stalled=boolean',

@@ -1,4 +1,4 @@
-import { type LinkRelay, startLinkRelay, Uplink } from '../../node/cluster/link-relay.ts'
+import { type LinkRelay, startLinkRelay, Uplink } from '../../node/cluster/index.ts'
 
 export interface Endpoint {
   readonly address: string

@@ -3,13 +3,9 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { BUILT_IN_CONTRACTS } from '../../contracts/index.ts'
 import { hostAndPort } from '../../net/host-and-port.ts'
-import { prepareObservers } from '../../node/cluster/local-observers.ts'
-import type { NodeConfigFile } from '../../node/config/config.ts'
-import {
-  createDevelopmentNetwork,
-  type DevelopmentOptions,
-  developmentOrganization,
-} from '../../node/config/network-files.ts'
+import { prepareObservers } from '../../node/cluster/index.ts'
+import type { NodeConfigFile } from '../../node/config/index.ts'
+import { createDevelopmentNetwork, type DevelopmentOptions, developmentOrganization } from '../../node/config/index.ts'
 import { parseGenesis } from '../../protocol/codec/genesis.ts'
 import { LIMITS, type NetworkParameters } from '../../protocol/types/index.ts'
 import type { ReplicasOrder } from './agent.ts'

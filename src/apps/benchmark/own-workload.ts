@@ -1,5 +1,5 @@
 import { EtalonError } from '../../base/errors.ts'
-import { importModule } from '../../node/config/contract-modules.ts'
+import { importModule } from '../../node/config/index.ts'
 import type { MixedWorkload, NextQuery } from './load.ts'
 import { type Call, type Senders, transactionOf } from './workloads.ts'
 

@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { EtalonError } from '../../base/errors.ts'
 import { MIB } from '../../base/units.ts'
-import type { NodeConfigFile } from '../../node/config/config.ts'
+import type { NodeConfigFile } from '../../node/config/index.ts'
 import { IS_LINUX } from '../../platform/system.ts'
 import { type ProcessUsage, processUsage } from './process-usage.ts'
 

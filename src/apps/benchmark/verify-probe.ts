@@ -1,6 +1,6 @@
 import { nativeSuite } from '../../base/crypto/native.ts'
 import { ed25519PublicKey } from '../../base/crypto/native-keys.ts'
-import { createSigner } from '../../node/keys/signer.ts'
+import { createSigner } from '../../node/keys/index.ts'
 
 const PROBE_EVERY_MS = 100
 const PROBE_DOSE = 16

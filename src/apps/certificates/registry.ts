@@ -1,7 +1,7 @@
 import type { CoreClient } from '../../client/index.ts'
 import { DCC_ITEMS_MAX, type DccRecord, type DccStatus, dccStatus, logbookKeys } from '../../contracts/index.ts'
-import type { Say } from '../common/progress.ts'
-import type { SignatureReport } from '../common/x509/report.ts'
+import type { Say } from '../reporting/index.ts'
+import type { SignatureReport } from '../x509/report.ts'
 import type { Certificate } from './dcc/certificate.ts'
 
 /**

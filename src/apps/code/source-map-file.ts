@@ -1,9 +1,9 @@
 import { existsSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { parseSourceMap, type SourceMap } from '../../contracts/debug/stack-trace.ts'
-import { FILE_BYTES_MAX, readTextFile } from '../../node/files/whole-file.ts'
 import { portablePath } from '../../platform/files.ts'
 import { replaceFile } from '../../platform/replace-file.ts'
+import { FILE_BYTES_MAX, readTextFile } from '../../platform/whole-file.ts'
 import type { Digest } from '../../protocol/types/index.ts'
 
 /** The source map that is stored next to a code file. It is never uploaded, and does not affect the file's hash. */

@@ -5,7 +5,7 @@ import { nativeSuite } from '../../base/crypto/native.ts'
 import { ed25519PublicKey } from '../../base/crypto/native-keys.ts'
 import type { Random } from '../../base/random.ts'
 import type { MemberKey } from '../../client/index.ts'
-import { createSigner } from '../../node/keys/signer.ts'
+import { createSigner } from '../../node/keys/index.ts'
 import { commitArguments, commitReading, revealArguments } from '../fuel/index.ts'
 import type { Scene, Stage } from './stage.ts'
 

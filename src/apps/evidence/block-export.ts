@@ -12,7 +12,7 @@ import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.ts'
 import type { ViewLinkDocument } from '../../protocol/codec/view-links.ts'
 import { readViewLinks } from '../../protocol/codec/view-links.ts'
 import type { Height } from '../../protocol/types/index.ts'
-import type { ArchiveCheck, StateLine, UnprovenLine } from '../common/ledger-format-2/archive.ts'
+import type { ArchiveCheck, StateLine, UnprovenLine } from '../ledger-format-2/index.ts'
 
 /** Verifies the JSON lines of `etalon export`. */
 
@@ -79,7 +79,7 @@ export async function verifyExport(
       throw tooLarge(name, `more than ${SHORT_LINES_MAX} short or empty lines`)
   }
   const archive = isFormat2(light.genesis)
-    ? new (await import('../common/ledger-format-2/archive.ts')).ArchiveCheck(light)
+    ? new (await import('../ledger-format-2/archive.ts')).ArchiveCheck(light)
     : undefined
   let range: { readonly from: Height; readonly to: Height } | undefined
   let transactions = 0

@@ -6,10 +6,9 @@ import { LightClient } from '../../client/index.ts'
 import { parseKeyText } from '../../metrology/formats/containers/key-text.ts'
 import { isProblem } from '../../metrology/formats/frozen/problem.ts'
 import { beginSmartMeter, isSmartMeterExport, profileText, readProfiles } from '../bills/index.ts'
-import { WRAPPER_BYTES_MAX } from '../common/unwrap/part.ts'
-import { unwrap, type Wrapper } from '../common/unwrap/unwrap.ts'
-import type { NamedBytes, TrustStore } from '../common/x509/trust.ts'
 import { GivenKeys, type KeySource, parseKeyList } from '../records/index.ts'
+import { unwrap, WRAPPER_BYTES_MAX, type Wrapper } from '../unwrap/index.ts'
+import type { NamedBytes, TrustStore } from '../x509/index.ts'
 import { type Age, badOption, type EvidenceOptions, type EvidenceVerdict } from './interface.ts'
 import { type EvidenceKind, evidenceBytesMax, KINDS, kindOf } from './kind.ts'
 import { checkOptions } from './options.ts'
@@ -103,7 +102,7 @@ async function verifyKind(kind: EvidenceKind, bytes: Uint8Array, options: Eviden
 }
 
 const trustOf = async (name: 'trust' | 'tsaTrust', options: EvidenceOptions): Promise<TrustStore | undefined> =>
-  (await import('../common/x509/trust.ts')).trustStoreOf(named(name, options[name]), named('crl', options.crl))
+  (await import('../x509/trust.ts')).trustStoreOf(named(name, options[name]), named('crl', options.crl))
 
 function givenKeys({ publicKey, curve }: EvidenceOptions): GivenKeys | undefined {
   if (publicKey === undefined) return undefined

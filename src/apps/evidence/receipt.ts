@@ -6,7 +6,6 @@ import type { LightClient, ProvenState } from '../../client/index.ts'
 import type { BatchLegalVerdict } from '../../metrology/rules/pki/batch-verdict.ts'
 import type { InstrumentRecord } from '../../metrology/rules/pki/key-status.ts'
 import type { Height } from '../../protocol/types/index.ts'
-import { type ReceiptSummary, summarize } from '../common/receipt-summary.ts'
 import { judgeResult } from '../measuring/index.ts'
 import {
   type ApprovalNotice,
@@ -17,6 +16,7 @@ import {
   readDatedState,
   resultSigner,
 } from '../records/index.ts'
+import { type ReceiptSummary, summarize } from '../verdicts/index.ts'
 
 /** The verdict on a proven receipt. */
 export interface ReceiptVerdict extends ReceiptSummary {

@@ -15,9 +15,9 @@ import {
   type RecordsBill,
   withUnconfirmedKey,
 } from '../bills/index.ts'
-import type { Undecided } from '../common/undecided.ts'
 import type { GivenKeys } from '../records/index.ts'
 import { checkAll, fileKeysOf, formatOf, type OfflineVerdict } from '../records/index.ts'
+import type { Undecided } from '../verdicts/index.ts'
 import { validityOf, withQuality } from './records.ts'
 
 /** The verdict on a file that holds one signed record or a container of records. */

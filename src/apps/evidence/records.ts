@@ -1,7 +1,6 @@
 import { nativeSuite } from '../../base/crypto/native.ts'
 import { changesInSignedOrder, firmwareText } from '../../metrology/formats/firmware.ts'
 import type { BareRecord } from '../../metrology/rules/pki/signed-record.ts'
-import { type Undecided, unconfirmedKeys } from '../common/undecided.ts'
 import type { GivenKeys } from '../records/index.ts'
 import {
   type Checked,
@@ -12,6 +11,7 @@ import {
   type OfflineVerdict,
   qualitiesOf,
 } from '../records/index.ts'
+import { type Undecided, unconfirmedKeys } from '../verdicts/index.ts'
 
 /** The verdicts on signed records, with the findings on their quality. */
 

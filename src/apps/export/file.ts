@@ -1,14 +1,14 @@
 import { type FileHandle, open, truncate } from 'node:fs/promises'
 import { encodingOf, textLines } from '../../base/file-text.ts'
-import { unreadable } from '../../node/files/bounded-file.ts'
-import { unfinishedFile } from '../../node/files/unfinished-file.ts'
+import { unreadable } from '../../platform/bounded-file.ts'
 import { OWNER_ONLY } from '../../platform/private-files.ts'
+import { unfinishedFile } from '../../platform/unfinished-file.ts'
 import type { ViewLinkDocument } from '../../protocol/codec/view-links.ts'
 import type { Height, ViewId } from '../../protocol/types/index.ts'
-import type { StateLine, UnprovenLine } from '../common/ledger-format-2/index.ts'
-import { atMostEvery, type Say } from '../common/progress.ts'
 import { type BlockLine, EXPORT_LINE_LENGTH_MAX, type LinkLine, lineTooLong } from '../evidence/index.ts'
+import type { StateLine, UnprovenLine } from '../ledger-format-2/index.ts'
 import type { BlockRange } from '../operations/index.ts'
+import { atMostEvery, type Say } from '../reporting/index.ts'
 
 /** Writes and reads the JSON lines of `etalon export`. */
 

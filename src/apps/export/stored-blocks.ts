@@ -10,9 +10,9 @@ import { provenBlockDocument } from '../../protocol/codec/proven-block.ts'
 import { viewLinkDocument } from '../../protocol/codec/view-links.ts'
 import type { Ledger } from '../../protocol/ports.ts'
 import { loadFinalBlock, ViewSchedule, viewLinks } from '../../replica/index.ts'
-import type { Say } from '../common/progress.ts'
 import type { DataFolder } from '../operations/index.ts'
 import { lostBlocks, readWitness } from '../operations/index.ts'
+import type { Say } from '../reporting/index.ts'
 import type { BlockSource } from './file.ts'
 
 const { sha256 } = nativeSuite
@@ -29,8 +29,7 @@ export async function withStoredBlocks<T>(
   hasEnd = false,
 ): Promise<T> {
   const { data, ledger: path, genesis } = folder
-  if (isFormat2(genesis))
-    return await (await import('../common/ledger-format-2/index.ts')).withArchive(path, genesis, task)
+  if (isFormat2(genesis)) return await (await import('../ledger-format-2/index.ts')).withArchive(path, genesis, task)
   const light = new LightClient(genesis, nativeSuite)
   const witness = await readWitness(data, genesis.parameters.window)
   const ledger = await openLedgerCopy({ path, networkId: toHex(light.networkId), suite: nativeSuite }, hasEnd)

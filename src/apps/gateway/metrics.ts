@@ -1,5 +1,5 @@
 import type { Registry } from 'prom-client'
-import { type MetricFamily, registryOfFamilies } from '../../node/monitoring/metric-families.ts'
+import { type MetricFamily, registryOfFamilies } from '../../node/monitoring/index.ts'
 import type { Logger } from '../../protocol/ports.ts'
 import type { Closing } from './archive/archive-store.ts'
 import { type Health, PARTS, WARNINGS } from './health.ts'

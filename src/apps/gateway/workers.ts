@@ -1,6 +1,5 @@
 import { MIB } from '../../base/units.ts'
-import { usableCores } from '../../node/machine/cgroup.ts'
-import { memoryLimitBytes } from '../../node/machine/memory.ts'
+import { memoryLimitBytes, usableCores } from '../../node/machine/index.ts'
 
 /** Default upper limit on worker threads. A gateway's main thread cannot keep more of them busy. */
 export const USUAL_WORKERS = 4

@@ -3,7 +3,7 @@ import { EtalonError } from '../../base/errors.ts'
 import { type CoreClient, type LightClient, readStateFile, type VerifiedState } from '../../client/index.ts'
 import type { Finding } from '../../contracts/measuring/model.ts'
 import { measuringKeys, type SoftwareRecord } from '../../contracts/measuring/model.ts'
-import { readTextFile } from '../../node/files/whole-file.ts'
+import { readTextFile } from '../../platform/whole-file.ts'
 import type { Height } from '../../protocol/types/index.ts'
 
 /**

@@ -4,9 +4,9 @@ import { equalBytes, fromHex, toHex } from '../../base/bytes.ts'
 import { EtalonError } from '../../base/errors.ts'
 import type { ProgramKind } from '../../contracts/measuring/model.ts'
 import { RAW_DATA_BYTES_MAX, SALT_BYTES } from '../../metrology/rules/attestation.ts'
-import { createFile } from '../../node/files/create-file.ts'
-import { readBinaryFile, readTextFile } from '../../node/files/whole-file.ts'
+import { createFile } from '../../platform/create-file.ts'
 import { createPrivateFolder, OWNER_ONLY } from '../../platform/private-files.ts'
+import { readBinaryFile, readTextFile } from '../../platform/whole-file.ts'
 
 /**
  * The data that is needed to settle a dispute, in addition to the receipt. It is saved as plain files, so that the

@@ -19,11 +19,11 @@ import {
   measuringKeys,
   type SoftwareRecord,
 } from '../../contracts/measuring/model.ts'
-import { readTextFile } from '../../node/files/whole-file.ts'
+import { readTextFile } from '../../platform/whole-file.ts'
 import type { Seal } from '../../sealed/seals.ts'
 import { provenCode } from '../code/index.ts'
-import { summarize } from '../common/receipt-summary.ts'
 import type { AnchoringReceipt } from '../records/index.ts'
+import { summarize } from '../verdicts/index.ts'
 
 /** The result of a measurement. */
 export interface Measured extends Partial<Origin> {

@@ -6,7 +6,7 @@ import {
   type SoftwareRecord,
   softwareVersions,
 } from '../../contracts/measuring/model.ts'
-import type { Say } from '../common/progress.ts'
+import type { Say } from '../reporting/index.ts'
 import { entriesUnder, SEARCHED_MAX } from './device-values.ts'
 
 /** Keeps a new software version from dropping a device parameter by mistake, whichever contract version is in force. */

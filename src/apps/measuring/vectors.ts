@@ -1,7 +1,7 @@
 import { EtalonError } from '../../base/errors.ts'
 import { encodeCanonical } from '../../contracts/engine/canonical.ts'
 import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.ts'
-import type { Say } from '../common/progress.ts'
+import type { Say } from '../reporting/index.ts'
 import type { ProgramRun } from './attestation/program-process.ts'
 import { type ProgramFile, parametersArgument, resultOf, runProgram, sayDiagnostics, warnOfLimits } from './programs.ts'
 

@@ -12,7 +12,7 @@ import { defaultKey, type InstrumentRecord } from '../../metrology/rules/pki/key
 import { judgeRecord } from '../../metrology/rules/pki/record-verdict.ts'
 import type { BareRecord } from '../../metrology/rules/pki/signed-record.ts'
 import type { BatchStatement } from '../../metrology/rules/pki/statements.ts'
-import { readTextFile } from '../../node/files/whole-file.ts'
+import { readTextFile } from '../../platform/whole-file.ts'
 import type { ProvenReceipt } from '../../protocol/codec/proven-receipt.ts'
 import { readCorrectedRecord } from '../records/index.ts'
 

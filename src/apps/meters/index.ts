@@ -59,6 +59,7 @@ export {
   type RegisterFile,
 } from './readers/lists/register-columns.ts'
 export { expandedDate } from './readers/lists/times.ts'
+export { instantsOf, zoneNamed } from './readers/zones.ts'
 export { listRegister, parseDue, type RegisterList } from './register-list.ts'
 export {
   type ApprovalQuestion,

@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises'
 import { EtalonError } from '../../base/errors.ts'
 import type { CoreClient } from '../../client/index.ts'
-import type { NodeStatus } from '../../node/api/responses.ts'
+import type { NodeStatus } from '../../node/api/index.ts'
 import type { Height } from '../../protocol/types/index.ts'
 import { isDeployed, type Missing, missingIn, missingText } from './versions.ts'
 

@@ -3,16 +3,19 @@ import { EtalonError } from '../../base/errors.ts'
 import type { Runtime } from '../../contracts/index.ts'
 import { SandboxFailed } from '../../contracts/sandbox/faults.ts'
 import { type LedgerReport, linkedCopy, type VerifyProgress, verifyLedger } from '../../ledger/index.ts'
-import { verifyWorkersDefault } from '../../node/config/config-defaults.ts'
-import { loadContracts } from '../../node/config/contract-modules.ts'
-import { systemClock } from '../../node/machine/system-clock.ts'
-import { configuredRuntime, withLedgerCopy } from '../../node/storage/configured-ledger.ts'
-import { genesisBlock } from '../../node/storage/genesis-block.ts'
-import { hasContractsOf, missingContractsText } from '../../node/storage/missing-contracts.ts'
-import { WorkerPool } from '../../node/workers/worker-pool.ts'
+import { loadContracts, verifyWorkersDefault } from '../../node/config/index.ts'
+import { systemClock } from '../../node/machine/index.ts'
+import {
+  configuredRuntime,
+  genesisBlock,
+  hasContractsOf,
+  missingContractsText,
+  withLedgerCopy,
+} from '../../node/storage/index.ts'
+import { WorkerPool } from '../../node/workers/index.ts'
 import { FirstStage } from '../../replica/index.ts'
-import { atMostEvery, type Say } from '../common/progress.ts'
 import { LedgerAudit } from '../evidence/index.ts'
+import { atMostEvery, type Say } from '../reporting/index.ts'
 import { backupDamage, missingManifest } from './backup/manifest-check.ts'
 import { type DataProblem, type LogWitness, lostBlocks, readWitness } from './ledger-log.ts'
 import type { DataFolder } from './stopped-ledger.ts'

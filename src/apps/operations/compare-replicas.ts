@@ -1,5 +1,5 @@
 import { askReplica } from '../../client/transport/ask.ts'
-import type { BlockSummary, NodeStatus } from '../../node/api/responses.ts'
+import type { BlockSummary, NodeStatus } from '../../node/api/index.ts'
 import { pollUntil } from '../../platform/timers.ts'
 import type { Height } from '../../protocol/types/index.ts'
 

@@ -9,10 +9,10 @@ import {
   governanceKeys,
   type ProposalRecord,
 } from '../../contracts/governance/model.ts'
-import { adminOf, type CodeChange, deployByVotes, upload } from '../../node/governance/deploy-by-votes.ts'
+import { adminOf, type CodeChange, deployByVotes, upload } from '../../node/governance/index.ts'
 import type { Digest } from '../../protocol/types/index.ts'
 import { type CodeFile, checkInitialState, provenCode } from '../code/index.ts'
-import type { Say } from '../common/progress.ts'
+import type { Say } from '../reporting/index.ts'
 
 /** Deploys contracts to the ledger, and reads them back. */
 

@@ -1,6 +1,6 @@
 import { usage } from '../../base/errors.ts'
 import type { Ask } from '../../client/transport/ask.ts'
-import type { BlockSummary, NodeStatus } from '../../node/api/responses.ts'
+import type { BlockSummary, NodeStatus } from '../../node/api/index.ts'
 import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.ts'
 import type { Height } from '../../protocol/types/index.ts'
 import { HEADER_FIELDS } from '../../replica/index.ts'

@@ -1,5 +1,5 @@
 import { EtalonError } from '../../base/errors.ts'
-import { encodeLogNotes, holdsOf, type LogNotes, readLogNotes } from '../../node/embedded/log/registry/log-notes.ts'
+import { encodeLogNotes, holdsOf, type LogNotes, readLogNotes } from '../../node/services/index.ts'
 import type { Ledger } from '../../protocol/ports.ts'
 import type { LogHold } from '../../replica/index.ts'
 

@@ -5,10 +5,10 @@ import { isDiskFull } from '../../base/disk-full.ts'
 import { EtalonError } from '../../base/errors.ts'
 import { MIB } from '../../base/units.ts'
 import { bytesToOpen, freeContents, openLedgerCopy, refuseOpenLedger, withoutReserve } from '../../ledger/index.ts'
-import type { NodeConfig } from '../../node/config/config.ts'
-import { networkOf } from '../../node/config/network-id.ts'
-import { diskOf } from '../../node/machine/disk.ts'
-import { reserveBytesOf } from '../../node/storage/log-reserve-size.ts'
+import type { NodeConfig } from '../../node/config/index.ts'
+import { networkOf } from '../../node/config/index.ts'
+import { diskOf } from '../../node/machine/index.ts'
+import { reserveBytesOf } from '../../node/storage/index.ts'
 import {
   difference,
   type Height,

@@ -4,14 +4,18 @@ import { text } from 'node:stream/consumers'
 import { nativeSuite } from '../../base/crypto/native.ts'
 import { EtalonError } from '../../base/errors.ts'
 import { newerText, refuseNewer } from '../../base/file-formats.ts'
-import type { NodeConfig } from '../../node/config/config.ts'
-import { unfinishedFile } from '../../node/files/unfinished-file.ts'
-import { CounterMap } from '../../node/monitoring/counters.ts'
-import { configuredRuntime, openConfiguredLedger } from '../../node/storage/configured-ledger.ts'
-import { hasContractsOf, missingContractsText } from '../../node/storage/missing-contracts.ts'
-import { inlineVerifier } from '../../node/workers/inline-verifier.ts'
+import type { NodeConfig } from '../../node/config/index.ts'
+import { CounterMap } from '../../node/monitoring/index.ts'
+import {
+  configuredRuntime,
+  hasContractsOf,
+  missingContractsText,
+  openConfiguredLedger,
+} from '../../node/storage/index.ts'
+import { inlineVerifier } from '../../node/workers/index.ts'
 import { FRAME_HEADER_BYTES, FrameDecoder, writeFrameHeader } from '../../p2p/framing.ts'
 import { DEFAULT_LIMITS } from '../../p2p/limits.ts'
+import { unfinishedFile } from '../../platform/unfinished-file.ts'
 import { decodeFrame, encodeFrame, type SnapshotReply } from '../../protocol/codec/frame.ts'
 import type { Logger } from '../../protocol/ports.ts'
 import type { SealedHeader } from '../../protocol/types/index.ts'

@@ -1,4 +1,4 @@
-import { SCHEMAS } from '../../node/api/generated/schemas.ts'
+import { SCHEMAS } from '../../node/api/index.ts'
 
 /**
  * Validates the shape of a replica's status. Commands combine the statuses of all replicas, and are needed most when a

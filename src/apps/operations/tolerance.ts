@@ -1,9 +1,9 @@
 import type { CoreClient } from '../../client/index.ts'
 import type { Change, ReplicaRecord } from '../../contracts/governance/model.ts'
-import type { NodeStatus } from '../../node/api/responses.ts'
+import type { NodeStatus } from '../../node/api/index.ts'
 import { quorumOf } from '../../protocol/types/quorum.ts'
-import type { Say } from '../common/progress.ts'
 import { fewerFaults, phraseText } from '../proposals/index.ts'
+import type { Say } from '../reporting/index.ts'
 import type { ProposedChange } from './founding/admission.ts'
 import { reportedReleases } from './versions.ts'
 

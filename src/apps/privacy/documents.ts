@@ -2,8 +2,8 @@ import { EtalonError } from '../../base/errors.ts'
 import { parseFileJson } from '../../base/file-json.ts'
 import type { CoreClient } from '../../client/client.ts'
 import { privacyKeys, type RecipientRecord } from '../../contracts/index.ts'
-import { readTextFile } from '../../node/files/whole-file.ts'
-import { readSecretFile, writeSecretFile } from '../../node/keys/keystore.ts'
+import { readSecretFile, writeSecretFile } from '../../node/keys/index.ts'
+import { readTextFile } from '../../platform/whole-file.ts'
 import {
   type Disclosure,
   generateRecipientKey,

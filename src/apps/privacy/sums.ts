@@ -1,10 +1,10 @@
 import { fromDigits, type PaillierSecret } from '../../base/crypto/paillier.ts'
 import { EtalonError } from '../../base/errors.ts'
+import { readEach } from '../../base/read-each.ts'
 import type { CoreClient } from '../../client/client.ts'
 import { type CohortRecord, type PaillierKeyRecord, privacyKeys } from '../../contracts/index.ts'
 import type { InstrumentRecord } from '../../metrology/rules/pki/key-status.ts'
-import { readSecretFile, writeSecretFile } from '../../node/keys/keystore.ts'
-import { readEach } from '../common/read-each.ts'
+import { readSecretFile, writeSecretFile } from '../../node/keys/index.ts'
 import { instrumentStateKey } from '../records/index.ts'
 import { openProduct } from './paillier.ts'
 

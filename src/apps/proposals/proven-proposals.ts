@@ -1,4 +1,5 @@
 import { assert } from '../../base/assert.ts'
+import { readEach } from '../../base/read-each.ts'
 import type { CoreClient } from '../../client/client.ts'
 import {
   type Change,
@@ -20,7 +21,6 @@ import {
 } from '../../contracts/governance/model.ts'
 import { IDENTITY, type OrganizationRecord, organizations } from '../../contracts/identity/model.ts'
 import type { Height } from '../../protocol/types/index.ts'
-import { readEach } from '../common/read-each.ts'
 import type { ContractFacts, Facts } from './facts.ts'
 import { isKnownChange } from './summary.ts'
 

@@ -4,7 +4,7 @@ import { MessageImprint, PKIStatus, PKIStatusInfo, TimeStampReq } from '@peculia
 import { AlgorithmIdentifier } from '@peculiar/asn1-x509'
 import { EtalonError, usage } from '../../base/errors.ts'
 import { timeText } from '../../base/time-text.ts'
-import { bytesOf, membersOf, parse } from '../common/x509/der.ts'
+import { bytesOf, membersOf, parse } from '../x509/index.ts'
 import { HASH_IDS, type HashName } from './age/hash-tree.ts'
 import { CLOCK_SKEW_MS_MAX } from './age/record-age.ts'
 import { damageOf, openToken, readToken } from './age/token.ts'

@@ -1,4 +1,4 @@
-import type { MetricFamily } from '../../node/monitoring/metric-families.ts'
+import type { MetricFamily } from '../../node/monitoring/index.ts'
 import type { Stamper } from './stamper.ts'
 
 const namesOf = ({ options }: Stamper): string[] => options.authorities.map(({ name }) => name)

@@ -1,4 +1,4 @@
-import type { TrustStore } from '../common/x509/trust.ts'
+import type { TrustStore } from '../x509/index.ts'
 import { missingDataInToken } from './embed.ts'
 import type { StampFolder, StoredStamp } from './folder.ts'
 import { decoded, stampsOf } from './rounds.ts'

@@ -2,7 +2,7 @@ import { setTimeout as pause, setImmediate as yieldToEvents } from 'node:timers/
 import { timeText } from '../../base/time-text.ts'
 import { DAY_MS } from '../../base/units.ts'
 import type { Logger } from '../../protocol/ports.ts'
-import type { TrustStore } from '../common/x509/trust.ts'
+import type { TrustStore } from '../x509/index.ts'
 import { type HashName, HashTree } from './age/hash-tree.ts'
 import type { Authority } from './authority.ts'
 import { collect, type Network } from './collect.ts'

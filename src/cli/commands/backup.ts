@@ -1,6 +1,6 @@
 import { copyReplica, REPLICA_FILES, requireLedger, writeBackup } from '../../apps/operations/index.ts'
 import { EtalonError } from '../../base/errors.ts'
-import { readConfig } from '../../node/config/config.ts'
+import { readConfig } from '../../node/config/index.ts'
 import { type HeightRange, rangesText } from '../../protocol/types/index.ts'
 import { command } from '../command.ts'
 import { printResult, say } from '../output.ts'

@@ -1,6 +1,6 @@
 import { buildCode, sampleGenesisWarnings, writeBuiltFile, writeSourceMap } from '../../apps/code/index.ts'
 import { findCode } from '../../apps/operations/index.ts'
-import { refuseExisting, writePublicFile } from '../../node/files/new-file.ts'
+import { refuseExisting, writePublicFile } from '../../platform/new-file.ts'
 import { command, group, reading } from '../command.ts'
 import { printResult, say, usage, wholeNumber } from '../output.ts'
 import { PROPOSAL_MAX } from '../submit/org-change.ts'

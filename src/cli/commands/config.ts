@@ -1,5 +1,4 @@
-import { type NodeConfig, readStoredConfig } from '../../node/config/config.ts'
-import { withDefaults } from '../../node/config/config-defaults.ts'
+import { type NodeConfig, readStoredConfig, withDefaults } from '../../node/config/index.ts'
 import { command, group } from '../command.ts'
 import { defaultConfig } from '../network.ts'
 import { printResult } from '../output.ts'

@@ -10,9 +10,8 @@ import {
   type MethodDescription,
   type QueryDescription,
 } from '../../contracts/index.ts'
-import type { NodeStatus } from '../../node/api/responses.ts'
-import { readConfig } from '../../node/config/config.ts'
-import { loadContracts } from '../../node/config/contract-modules.ts'
+import type { NodeStatus } from '../../node/api/index.ts'
+import { loadContracts, readConfig } from '../../node/config/index.ts'
 import type { ContractVersion } from '../../protocol/types/index.ts'
 import { collect, contacting, MODULE, type OptionsOf } from '../command.ts'
 import { namesReplica } from '../connect/named-replica.ts'

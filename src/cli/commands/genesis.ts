@@ -1,6 +1,6 @@
 import { dirname } from 'node:path'
-import { writePublicFile } from '../../node/files/new-file.ts'
-import { compareFolder, type KeyComparison, refuseWrongKeys } from '../../node/keys/founding-keys.ts'
+import { compareFolder, type KeyComparison, refuseWrongKeys } from '../../node/checkup/index.ts'
+import { writePublicFile } from '../../platform/new-file.ts'
 import type { Genesis } from '../../protocol/types/index.ts'
 import { command } from '../command.ts'
 import { verificationPage } from '../files/verification-page.ts'

@@ -2,10 +2,16 @@ import { realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { EtalonError } from '../../base/errors.ts'
 import { isLedgerOpen } from '../../ledger/index.ts'
-import { encryptSecret, isEncrypted } from '../../node/keys/encrypted-secret.ts'
-import { parseSecret, readSecretFile, replaceSecretFile } from '../../node/keys/keystore.ts'
-import { asksForPassphrase, readNewPassphrase } from '../../node/keys/passphrase.ts'
-import { lastDataFolder } from '../../node/startup/starts.ts'
+import { lastDataFolder } from '../../node/identity/index.ts'
+import {
+  asksForPassphrase,
+  encryptSecret,
+  isEncrypted,
+  parseSecret,
+  readNewPassphrase,
+  readSecretFile,
+  replaceSecretFile,
+} from '../../node/keys/index.ts'
 import { command } from '../command.ts'
 import { printResult, say } from '../output.ts'
 

@@ -2,16 +2,16 @@ import { randomBytes } from 'node:crypto'
 import { publicPart } from '../../apps/operations/index.ts'
 import { toHex, utf8 } from '../../base/bytes.ts'
 import { type MemberKey, readMemberKey } from '../../entries/client.ts'
-import { generateMemberKey, tokenHash } from '../../node/config/network-files.ts'
-import { refuseExisting, writeNewJson } from '../../node/files/new-file.ts'
+import { generateMemberKey, tokenHash } from '../../node/config/index.ts'
 import {
   generateReplicaKeys,
+  publicPartOfReplica,
   readReplicaKeys,
   writeReplicaKeys,
   writeSecretFile,
   writeSecretText,
-} from '../../node/keys/keystore.ts'
-import { publicPartOfReplica } from '../../node/keys/replica-part.ts'
+} from '../../node/keys/index.ts'
+import { refuseExisting, writeNewJson } from '../../platform/new-file.ts'
 import { takeoverStatement } from '../../protocol/codec/key-statement.ts'
 import { command, group, reading } from '../command.ts'
 import { checkName } from '../options/names.ts'

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import type { DataFolder, LogWitness } from '../../apps/operations/index.ts'
 import { auditLedger, BACKUP, progress, type Report } from '../../apps/operations/index.ts'
 import { markDamage } from '../../ledger/index.ts'
-import { refuseUnreadable } from '../../node/startup/run-note.ts'
+import { refuseUnreadable } from '../../node/storage/index.ts'
 import { isFormat2 } from '../../protocol/codec/format-2.ts'
 import { type HeightRanges, rangesText } from '../../protocol/types/index.ts'
 import { checking, collect, group, MODULE } from '../command.ts'
@@ -59,7 +59,7 @@ async function verifyFormat2(
   more: More,
 ): Promise<void> {
   say(`checking ${ledger}`)
-  const report = await (await import('../../apps/common/ledger-format-2/index.ts')).verifyLedger(
+  const report = await (await import('../../apps/ledger-format-2/index.ts')).verifyLedger(
     ledger,
     genesis,
     progress(say),

@@ -1,5 +1,5 @@
 import { restoreReplica } from '../../apps/operations/index.ts'
-import { readConfig } from '../../node/config/config.ts'
+import { readConfig } from '../../node/config/index.ts'
 import { command } from '../command.ts'
 import { printResult, say } from '../output.ts'
 import { card } from '../table.ts'

@@ -1,5 +1,5 @@
 import type { EtalonClient } from '../../entries/client.ts'
-import { writeNewFile } from '../../node/files/new-file.ts'
+import { writeNewFile } from '../../platform/new-file.ts'
 import { reading } from '../command.ts'
 import { readHeight } from '../options/arguments.ts'
 import { printResult, say, usage } from '../output.ts'

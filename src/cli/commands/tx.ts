@@ -1,6 +1,6 @@
 import { toBase64, toHex } from '../../base/bytes.ts'
 import { timeText } from '../../base/time-text.ts'
-import { refuseExisting } from '../../node/files/new-file.ts'
+import { refuseExisting } from '../../platform/new-file.ts'
 import { unpackCommands } from '../../protocol/codec/commands.ts'
 import { group, reading, submitting } from '../command.ts'
 import { readArguments } from '../options/arguments.ts'

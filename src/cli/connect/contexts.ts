@@ -2,10 +2,10 @@ import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { EtalonError } from '../../base/errors.ts'
-import { parseJson } from '../../metrology/formats/containers/json-span.ts'
-import { readTextFile } from '../../node/files/whole-file.ts'
+import { parseJson } from '../../base/file-json.ts'
 import { createPrivateFolder } from '../../platform/private-files.ts'
 import { replaceFile } from '../../platform/replace-file.ts'
+import { readTextFile } from '../../platform/whole-file.ts'
 
 /** A named network, and optionally the submitter to use on it. Paths are absolute. */
 export interface Context {

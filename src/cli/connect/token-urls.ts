@@ -1,6 +1,6 @@
 import { EtalonError } from '../../base/errors.ts'
 import { distinctUrls, REPLACE_SHARED_TOKEN } from '../../client/transport/bearer-token.ts'
-import { tokenHash } from '../../node/config/network-files.ts'
+import { tokenHash } from '../../node/config/index.ts'
 import type { SubmitOptions } from '../command.ts'
 import { endpointsOfFolder, readUrls, sourceOf, urlsOf } from '../network.ts'
 import { usage } from '../output.ts'

@@ -1,6 +1,6 @@
 import { CERTIFICATE_BYTES_MAX, certificateTooLarge } from '../../apps/certificates/index.ts'
-import type { NamedBytes } from '../../apps/common/x509/trust.ts'
-import { FILE_BYTES_MAX, readBinaryFile } from '../../node/files/whole-file.ts'
+import type { NamedBytes } from '../../apps/x509/index.ts'
+import { FILE_BYTES_MAX, readBinaryFile } from '../../platform/whole-file.ts'
 import { readUnwrapped } from './wrapped-file.ts'
 
 /**

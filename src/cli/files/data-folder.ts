@@ -1,5 +1,5 @@
 import { checkedFolder, type DataFolder } from '../../apps/operations/index.ts'
-import { readStoredConfig } from '../../node/config/config.ts'
+import { readStoredConfig } from '../../node/config/index.ts'
 import type { NetworkOptions } from '../command.ts'
 import { genesisOf } from '../network.ts'
 import { usage } from '../output.ts'

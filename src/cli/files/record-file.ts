@@ -5,7 +5,7 @@ import { withoutMark } from '../../base/file-text.ts'
 import { readContainer } from '../../metrology/formats/containers/container.ts'
 import { recordFileText } from '../../metrology/formats/containers/file-text.ts'
 import { isProblem } from '../../metrology/formats/frozen/problem.ts'
-import { FILE_BYTES_MAX, readBinaryFile } from '../../node/files/whole-file.ts'
+import { FILE_BYTES_MAX, readBinaryFile } from '../../platform/whole-file.ts'
 import { say } from '../output.ts'
 import { readUnwrapped } from './wrapped-file.ts'
 

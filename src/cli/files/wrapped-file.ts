@@ -1,8 +1,12 @@
-import { isWrapperFile } from '../../apps/common/unwrap/file.ts'
-import { WRAPPER_BYTES_MAX } from '../../apps/common/unwrap/part.ts'
-import { type UnwrapOptions, type Unwrapped, unwrap } from '../../apps/common/unwrap/unwrap.ts'
+import {
+  isWrapperFile,
+  type UnwrapOptions,
+  type Unwrapped,
+  unwrap,
+  WRAPPER_BYTES_MAX,
+} from '../../apps/unwrap/index.ts'
 import type { EtalonError } from '../../base/errors.ts'
-import { readBinaryFile } from '../../node/files/whole-file.ts'
+import { readBinaryFile } from '../../platform/whole-file.ts'
 import { say } from '../output.ts'
 
 export const PART = [

@@ -3,7 +3,7 @@ import { parseExactJson } from '../../base/exact-json.ts'
 import { FILE_JSON } from '../../base/file-json.ts'
 import { fileText } from '../../base/file-text.ts'
 import { jsonExcess, VALUE_DEPTH_MAX } from '../../base/json-limits.ts'
-import { FILE_BYTES_MAX, readBinaryFile, readTextFile } from '../../node/files/whole-file.ts'
+import { FILE_BYTES_MAX, readBinaryFile, readTextFile } from '../../platform/whole-file.ts'
 import { usage } from '../output.ts'
 
 /** Reads the arguments of a call: JSON, `@FILE`, or `-` for standard input. @throws EtalonError `cli/bad-arguments` */

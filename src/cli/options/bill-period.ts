@@ -1,7 +1,6 @@
 import type { Language, SeriesOptions } from '../../apps/bills/index.ts'
 import { type LocalZone, ownZone, SERIES_TIME_MS_MAX, Wording } from '../../apps/bills/index.ts'
-import { instantsOf, zoneNamed } from '../../apps/common/table/zones.ts'
-import { expandedDate } from '../../apps/meters/index.ts'
+import { expandedDate, instantsOf, zoneNamed } from '../../apps/meters/index.ts'
 import { parseTime } from '../../base/time-text.ts'
 import { DAY_MS } from '../../base/units.ts'
 import { usage } from '../output.ts'

@@ -1,5 +1,4 @@
-import { tlsWarningOf } from '../../apps/common/postgres/credentials.ts'
-import { type Settings, settingsOf } from '../../apps/common/postgres/settings.ts'
+import { type Settings, settingsOf, tlsWarningOf } from '../../apps/postgres/index.ts'
 import { say, usage } from '../output.ts'
 
 /**

@@ -3,7 +3,7 @@ import { GivenKeys, type KeySource, parseKeyList } from '../../apps/records/inde
 import { EtalonError } from '../../base/errors.ts'
 import { recordFileText } from '../../metrology/formats/containers/file-text.ts'
 import { KEY_CURVES } from '../../metrology/formats/frozen/public-key.ts'
-import { FILE_BYTES_MAX, readBinaryFile } from '../../node/files/whole-file.ts'
+import { FILE_BYTES_MAX, readBinaryFile } from '../../platform/whole-file.ts'
 import { usage } from '../output.ts'
 
 /** The options that say which keys may have signed a file of records. */

@@ -1,4 +1,4 @@
-import type { NodeStatus } from '../../node/api/responses.ts'
+import type { NodeStatus } from '../../node/api/index.ts'
 import { aheadText, BLOCK_TIME_REMEDY, blockTimeEffects } from '../../replica/status/block-time-text.ts'
 
 /**

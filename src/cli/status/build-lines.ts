@@ -1,4 +1,4 @@
-import type { NodeStatus } from '../../node/api/responses.ts'
+import type { NodeStatus } from '../../node/api/index.ts'
 import { buildText } from '../../platform/build-identity.ts'
 import { escaped } from '../table.ts'
 

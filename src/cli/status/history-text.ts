@@ -1,5 +1,5 @@
 import { timeText } from '../../base/time-text.ts'
-import type { NodeStatus } from '../../node/api/responses.ts'
+import type { NodeStatus } from '../../node/api/index.ts'
 import { rangesText } from '../../protocol/types/index.ts'
 import type { HistoryStatus } from '../../replica/index.ts'
 

@@ -1,4 +1,4 @@
-import type { NodeStatus } from '../../node/api/responses.ts'
+import type { NodeStatus } from '../../node/api/index.ts'
 import type { OperatedReplica } from '../../protocol/types/index.ts'
 
 const REMEDY = 'Check the firewalls and addresses between them, with `etalon doctor` at both ends.'

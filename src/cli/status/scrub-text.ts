@@ -1,5 +1,5 @@
 import { DAY_MS, HOUR_MS } from '../../base/units.ts'
-import type { NodeStatus } from '../../node/api/responses.ts'
+import type { NodeStatus } from '../../node/api/index.ts'
 import { rangesText } from '../../protocol/types/index.ts'
 
 type State = Pick<NodeStatus, 'history' | 'organization' | 'replica'> & Partial<Pick<NodeStatus, 'scrub'>>

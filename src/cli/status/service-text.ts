@@ -1,5 +1,4 @@
-import type { NodeStatus } from '../../node/api/responses.ts'
-import type { LogCheckpoints, ServiceStatus } from '../../node/api/service-status.ts'
+import type { LogCheckpoints, NodeStatus, ServiceStatus } from '../../node/api/index.ts'
 
 type State = Pick<NodeStatus, 'checkpoints' | 'organization' | 'services'>
 

@@ -1,4 +1,4 @@
-import type { NodeStatus } from '../../node/api/responses.ts'
+import type { NodeStatus } from '../../node/api/index.ts'
 import { sizeText } from '../text/size-text.ts'
 
 const REMEDY = 'Send less, reduce other traffic on the line, or get a faster one (see docs/reference/sizing.md).'

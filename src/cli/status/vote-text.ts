@@ -1,5 +1,5 @@
 import { timeText } from '../../base/time-text.ts'
-import type { NodeStatus } from '../../node/api/responses.ts'
+import type { NodeStatus } from '../../node/api/index.ts'
 
 /** Number of proposals that are named, soonest expiry first. `etalon status --json` includes them all. */
 const PROPOSALS_SHOWN = 8

@@ -1,4 +1,4 @@
-import { summarize } from '../../apps/common/receipt-summary.ts'
+import { summarize } from '../../apps/verdicts/index.ts'
 import { toHex } from '../../base/bytes.ts'
 import { refusalText } from '../../base/time-text.ts'
 import type { Ask } from '../../client/transport/ask.ts'
@@ -10,8 +10,8 @@ import {
   type VerifiedReceipt,
   type VerifiedState,
 } from '../../entries/client.ts'
-import { refuseExisting, writeNewFile } from '../../node/files/new-file.ts'
-import { genesisHashOption } from '../../node/storage/genesis-block.ts'
+import { genesisHashOption } from '../../node/storage/index.ts'
+import { refuseExisting, writeNewFile } from '../../platform/new-file.ts'
 import { BLOCK_TIME_AHEAD_MS_MAX } from '../../replica/status/timing.ts'
 import type { NetworkOptions, SubmitOptions } from '../command.ts'
 import { askingAs } from '../connect/read-access.ts'

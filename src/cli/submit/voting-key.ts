@@ -1,7 +1,7 @@
 import { toHex } from '../../base/bytes.ts'
 import { ed25519PublicKey } from '../../base/crypto/native-keys.ts'
 import { EtalonError } from '../../base/errors.ts'
-import type { ReplicaKeys } from '../../node/keys/keystore.ts'
+import type { ReplicaKeys } from '../../node/keys/index.ts'
 import type { View } from '../../protocol/types/index.ts'
 import type { NetworkOptions } from '../command.ts'
 import { queriesOf } from '../connect/queries.ts'

@@ -1,4 +1,4 @@
-import type { ReceiptSummary } from '../../apps/common/receipt-summary.ts'
+import type { ReceiptSummary } from '../../apps/verdicts/index.ts'
 import { valueRows } from './value-text.ts'
 
 type Row = readonly [string, string]

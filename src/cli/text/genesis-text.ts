@@ -1,5 +1,5 @@
 import { quorumOf } from '../../consensus/index.ts'
-import { networkOf } from '../../node/config/network-id.ts'
+import { networkOf } from '../../node/config/index.ts'
 import { isFormat2 } from '../../protocol/codec/format-2.ts'
 import type { Genesis, NetworkParameters, Role } from '../../protocol/types/index.ts'
 import { card, columns, indent } from '../table.ts'

@@ -1,5 +1,5 @@
-import type { ReceiptSummary } from '../../apps/common/receipt-summary.ts'
 import type { Measured } from '../../apps/measuring/index.ts'
+import type { ReceiptSummary } from '../../apps/verdicts/index.ts'
 import { refusalText } from '../../base/time-text.ts'
 import { quorumOf } from '../../consensus/index.ts'
 import type { Origin } from '../../contracts/index.ts'

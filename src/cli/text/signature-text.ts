@@ -1,5 +1,5 @@
 import type { Certificate } from '../../apps/certificates/index.ts'
-import type { SignatureReport, TrustReport, ValidSignature } from '../../apps/common/x509/report.ts'
+import type { SignatureReport, TrustReport, ValidSignature } from '../../apps/x509/index.ts'
 
 /** Formats a calibration certificate's contents as rows. */
 export function certificateRows({

@@ -1,4 +1,4 @@
-import type { Undecided } from '../../apps/common/undecided.ts'
+import type { Undecided } from '../../apps/verdicts/index.ts'
 
 /**
  * Formats what is not confirmed, and the step that settles it.

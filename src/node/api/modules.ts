@@ -9,7 +9,7 @@ import type { Replica, ReplicaContext, Submitter } from '../../replica/index.ts'
 import type { Attester } from './attester.ts'
 import type { HeightGate } from './height-gate.ts'
 import { ProblemError } from './problems.ts'
-import type { ServiceReplies } from './replies/service-replies.ts'
+import type { ReplySource } from './reply-source.ts'
 import type { ViewLinks } from './responses.ts'
 import type { LogsStatus } from './service-status.ts'
 import type { TlsFiles } from './tls-certificate.ts'
@@ -46,7 +46,7 @@ export interface ApiModules {
   /** Runs measuring programs. Without it, the API attests nothing. */
   readonly attester?: Attester | undefined
   /** The replies of the node's replicated services. */
-  readonly replies?: Pick<ServiceReplies, 'get'>
+  readonly replies?: ReplySource
   /** All counters by name. */
   readonly counters: () => Iterable<readonly [string, number]>
   /** Returns the client name that a bearer token belongs to. */

@@ -12,7 +12,7 @@ import type { RouteModules } from './modules.ts'
 import { completed, type Document } from './openapi.ts'
 import { operationRoutes } from './operations.ts'
 import { readRoutes } from './reads.ts'
-import { replyRoutes } from './replies/route.ts'
+import { replyRoutes } from './replies.ts'
 import { transactionRoutes } from './transactions.ts'
 
 /**

@@ -11,7 +11,7 @@ import {
   SUMS_FILE,
   type Sums,
   sumsOf,
-} from '../files/program-files.ts'
+} from '../../platform/program-files.ts'
 import type { Finding } from './finding.ts'
 
 /** Number of differing files that a finding names. */

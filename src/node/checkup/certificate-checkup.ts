@@ -1,7 +1,7 @@
 import { EtalonError } from '../../base/errors.ts'
 import { timeText } from '../../base/time-text.ts'
-import { TlsCertificate } from '../api/tls-certificate.ts'
-import type { NodeConfig } from '../config/config.ts'
+import { TlsCertificate } from '../api/index.ts'
+import type { NodeConfig } from '../config/index.ts'
 import type { Finding } from './finding.ts'
 
 /** Checks the API's TLS certificate and key, if configured. */

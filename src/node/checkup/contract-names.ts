@@ -1,8 +1,8 @@
 import { EtalonError } from '../../base/errors.ts'
 import { BUILT_IN_CONTRACTS } from '../../contracts/index.ts'
 import { takenNames, warningText } from '../../contracts/taken-names.ts'
-import type { NodeConfig } from '../config/config.ts'
-import { loadContracts } from '../config/contract-modules.ts'
+import type { NodeConfig } from '../config/index.ts'
+import { loadContracts } from '../config/index.ts'
 import type { Finding } from './finding.ts'
 
 /** Reports custom contracts that take a built-in name. A network that was founded with such an `identity` cannot work. */

@@ -1,8 +1,8 @@
 import { HOUR_MS, MIB } from '../../base/units.ts'
 import { webSocketAddress } from '../../net/peer-address.ts'
 import type { Logger } from '../../protocol/ports.ts'
-import type { NodeConfig } from '../config/config.ts'
-import { memoryLimitBytes, REPLICA_MEMORY_BYTES_MIN } from '../machine/memory.ts'
+import type { NodeConfig } from '../config/index.ts'
+import { memoryLimitBytes, REPLICA_MEMORY_BYTES_MIN } from '../machine/index.ts'
 import type { Finding } from './finding.ts'
 
 /**

@@ -8,10 +8,9 @@ import { DialError, type DialStep } from '../../p2p/websocket/dial-error.ts'
 import { isProxyEnabled, proxyVariable } from '../../p2p/websocket/proxy-settings.ts'
 import type { Logger } from '../../protocol/ports.ts'
 import type { ReplicaInfo } from '../../protocol/types/index.ts'
-import type { NodeConfig } from '../config/config.ts'
-import { DEFAULTS } from '../config/config-defaults.ts'
-import { storedHints } from '../joining/address-book.ts'
-import { isAnnounced } from '../joining/hint-file.ts'
+import type { NodeConfig } from '../config/index.ts'
+import { DEFAULTS } from '../config/index.ts'
+import { isAnnounced, storedHints } from '../joining/index.ts'
 import type { Finding } from './finding.ts'
 
 export const SILENT: Logger = { debug() {}, info() {}, warn() {}, error() {} }

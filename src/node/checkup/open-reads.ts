@@ -1,5 +1,5 @@
 import { isLoopback } from '../../platform/loopback.ts'
-import type { NodeConfig } from '../config/config.ts'
+import type { NodeConfig } from '../config/index.ts'
 import type { Finding } from './finding.ts'
 
 /** Warns if the API is reachable from other machines and lets anyone read the ledger. */

@@ -4,10 +4,10 @@ import { buffer, json } from 'node:stream/consumers'
 import { nativeSuite } from '../../base/crypto/native.ts'
 import { hostAndPort } from '../../net/host-and-port.ts'
 import type { ReplicaInfo } from '../../protocol/types/index.ts'
-import type { NodeStatus } from '../api/responses.ts'
-import type { NodeConfig } from '../config/config.ts'
-import { readViewsPage } from '../joining/views-page.ts'
-import { readRunNote } from '../startup/run-note.ts'
+import type { NodeStatus } from '../api/index.ts'
+import type { NodeConfig } from '../config/index.ts'
+import { readViewsPage } from '../joining/index.ts'
+import { readRunNote } from '../storage/index.ts'
 
 /** How long `etalon doctor` waits for the local replica to respond, in ms. */
 const OWN_STATUS_MS_MAX = 8_000

@@ -1,5 +1,5 @@
 import type { ReplicaInfo } from '../../protocol/types/index.ts'
-import type { NodeConfig } from '../config/config.ts'
+import type { NodeConfig } from '../config/index.ts'
 
 /**
  * Returns a warning if the config lists addresses for unknown replicas. This is not an error, because replicas may be

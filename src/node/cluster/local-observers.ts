@@ -6,10 +6,9 @@ import { CoreClient, type Identity, readMemberKey } from '../../client/index.ts'
 import { CHANGES_MAX, GOVERNANCE, OBSERVERS_MAX, observerProposal } from '../../contracts/governance/model.ts'
 import type { Genesis, Height } from '../../protocol/types/index.ts'
 import { observerId } from '../../protocol/types/observer.ts'
-import type { NodeConfigFile } from '../config/config.ts'
-import { createObserver } from '../config/observer-files.ts'
-import { contractTimeMs } from '../governance/contract-time.ts'
-import { adminOf, approveByVotes } from '../governance/deploy-by-votes.ts'
+import type { NodeConfigFile } from '../config/index.ts'
+import { createObserver } from '../config/index.ts'
+import { adminOf, approveByVotes, contractTimeMs } from '../governance/index.ts'
 
 /** Sets up observers for a development network, where one program holds all the admin keys. */
 

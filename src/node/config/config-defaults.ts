@@ -1,9 +1,7 @@
 import { dirname } from 'node:path'
 import { FREE_BYTES_MIN, PRUNE_WAIT_MS, SNAPSHOT_EVERY_BLOCKS } from '../../replica/index.ts'
-import { ATTESTATION_DEFAULTS, type AttestationOptions } from '../api/attester.ts'
-import { REQUESTS_PER_SECOND_MAX } from '../api/index.ts'
-import { usableCores } from '../machine/cgroup.ts'
-import { memoryLimitBytes, workersWithin } from '../machine/memory.ts'
+import { ATTESTATION_DEFAULTS, type AttestationOptions, REQUESTS_PER_SECOND_MAX } from '../api/index.ts'
+import { memoryLimitBytes, usableCores, workersWithin } from '../machine/index.ts'
 import { type NodeConfig, type NodeConfigFile, PROGRAM_MEMORY_BYTES_MIN } from './config.ts'
 
 /** The defaults that are constants, and do not depend on the machine or on other options. */

@@ -11,10 +11,10 @@ import { parseFileJson } from '../../base/file-json.ts'
 import { fileText } from '../../base/file-text.ts'
 import { parseTime } from '../../base/time-text.ts'
 import { httpPathProblem, PEER_ADDRESS, parsePeerAddress, webSocketAddress } from '../../net/peer-address.ts'
+import { readBounded, reasonOf, SETUP_FILE_BYTES_MAX } from '../../platform/bounded-file.ts'
 import { isFormat2, refuseFormat2 } from '../../protocol/codec/format-2.ts'
 import { parseGenesis } from '../../protocol/codec/genesis.ts'
 import { type Genesis, REPLICA_CLIENT } from '../../protocol/types/index.ts'
-import { readBounded, reasonOf, SETUP_FILE_BYTES_MAX } from '../files/bounded-file.ts'
 
 const Closed = { additionalProperties: false } as const
 

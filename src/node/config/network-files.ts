@@ -16,7 +16,7 @@ import {
   writeReplicaKeys,
   writeSecretFile,
   writeSecretText,
-} from '../keys/keystore.ts'
+} from '../keys/index.ts'
 import type { NodeConfigFile } from './config.ts'
 
 /** A member key that signs transactions, as stored in a file. */

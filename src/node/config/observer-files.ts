@@ -1,9 +1,8 @@
 import { join } from 'node:path'
+import { refuseExisting, writeNewJson } from '../../platform/new-file.ts'
 import { createPrivateFolder } from '../../platform/private-files.ts'
 import { observerId } from '../../protocol/types/observer.ts'
-import { refuseExisting, writeNewJson } from '../files/new-file.ts'
-import { generateReplicaKeys, writeReplicaKeys } from '../keys/keystore.ts'
-import { publicPartOfReplica } from '../keys/replica-part.ts'
+import { generateReplicaKeys, publicPartOfReplica, writeReplicaKeys } from '../keys/index.ts'
 import type { NodeConfigFile } from './config.ts'
 
 type ObserverSettings = Required<Pick<NodeConfigFile, 'organization' | 'api' | 'observer'>> &

@@ -9,8 +9,7 @@ import { isElsewhere, type Requests } from '../../client/transport/requests.ts'
 import { CHANNEL_MESSAGE_BYTES_MAX } from '../../protocol/codec/channel.ts'
 import type { Sha256 } from '../../protocol/codec/statements.ts'
 import type { Transaction } from '../../protocol/types/index.ts'
-import { FORWARDED_HEADER } from '../api/modules.ts'
-import { reportedProblem } from '../api/problems.ts'
+import { FORWARDED_HEADER, reportedProblem } from '../api/index.ts'
 
 /**
  * Maximum number of transactions that an observer has in flight to one voter over HTTP, where each needs a connection.

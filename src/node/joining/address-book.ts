@@ -4,7 +4,7 @@ import type { Libp2pTransport } from '../../p2p/libp2p-transport.ts'
 import type { HintedPeer } from '../../p2p/peer-routes.ts'
 import type { Clock, Transport } from '../../protocol/ports.ts'
 import type { ReplicaInfo, TimeMs } from '../../protocol/types/index.ts'
-import type { NodeConfig } from '../config/config.ts'
+import type { NodeConfig } from '../config/index.ts'
 import { type Hint, isAnnounced, readHints, writeHints } from './hint-file.ts'
 
 /**

@@ -1,9 +1,9 @@
 import { renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { readBounded, SETUP_FILE_BYTES_MAX } from '../../platform/bounded-file.ts'
 import { OWNER_ONLY } from '../../platform/private-files.ts'
 import type { TimeMs } from '../../protocol/types/index.ts'
-import { isPeerAddress } from '../config/config.ts'
-import { readBounded, SETUP_FILE_BYTES_MAX } from '../files/bounded-file.ts'
+import { isPeerAddress } from '../config/index.ts'
 
 /** The `addresses` file has one hint per line. Lines written by release 0.7.0 have only the first two fields. */
 

@@ -6,7 +6,7 @@ import type { Sha256 } from '../../protocol/codec/statements.ts'
 import { PAGE_LINKS_MAX, readViewLinks } from '../../protocol/codec/view-links.ts'
 import { isTooDenseForLinks } from '../../protocol/codec/view-links-density.ts'
 import type { ViewLink } from '../../protocol/types/index.ts'
-import { isPeerAddress } from '../config/config.ts'
+import { isPeerAddress } from '../config/index.ts'
 
 /**
  * Maximum number of addresses read from one response during voter discovery.

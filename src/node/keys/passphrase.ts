@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { EtalonError } from '../../base/errors.ts'
+import { readBounded, SETUP_FILE_BYTES_MAX, TooLarge } from '../../platform/bounded-file.ts'
 import { readHiddenLine } from '../../platform/processes.ts'
-import { readBounded, SETUP_FILE_BYTES_MAX, TooLarge } from '../files/bounded-file.ts'
 
 /**
  * Cached passphrases, keyed by the value of ETALON_PASSPHRASE_FILE, because a program may change it between starting

@@ -5,7 +5,6 @@ import type { Logger } from '../../protocol/ports.ts'
 import type { Digest, Height, ReplicaInfo } from '../../protocol/types/index.ts'
 import type { ReplicaEvent } from '../../replica/index.ts'
 import type { BlockTimes } from '../api/index.ts'
-import type { NodeConfig } from '../config/config.ts'
 
 type OpenTelemetry = typeof import('@opentelemetry/api')
 
@@ -38,7 +37,7 @@ async function loadOpenTelemetry(): Promise<OpenTelemetry> {
  * @throws EtalonError `config/no-opentelemetry`
  */
 export async function createTracing(
-  { tracing: { share } = { share: 0 } }: NodeConfig,
+  { tracing: { share } = { share: 0 } }: { readonly tracing?: { readonly share: number } },
   { id, organization }: Pick<ReplicaInfo, 'id' | 'organization'>,
   logger: Logger,
 ): Promise<Observer | undefined> {

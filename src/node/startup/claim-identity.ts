@@ -1,9 +1,8 @@
 import { decodeTransportKey, peerIdOf, type TransportKey } from '../../p2p/keys.ts'
-import { checkIdentity, loadViews } from './identity.ts'
+import { checkIdentity, countStart, isFirstStart, loadViews } from '../identity/index.ts'
 import type { Storage } from './open-storage.ts'
 import { refuseSecondProcess } from './second-process.ts'
 import type { Setup } from './setup.ts'
-import { countStart, isFirstStart } from './starts.ts'
 
 /** This process's right to act as the replica. */
 export interface Claim {

@@ -9,12 +9,10 @@ import {
 } from '../../ledger/index.ts'
 import { createPrivateFolder } from '../../platform/private-files.ts'
 import type { Ledger, WriteAheadLog } from '../../protocol/ports.ts'
-import { openConfiguredLedger } from '../storage/configured-ledger.ts'
-import { reserveBytesOf } from '../storage/log-reserve-size.ts'
-import { addedVersions, noteContracts } from '../storage/missing-contracts.ts'
-import type { Run } from './run-note.ts'
+import { areVotesLost, knowsOfOthers } from '../identity/index.ts'
+import type { Run } from '../storage/index.ts'
+import { addedVersions, noteContracts, openConfiguredLedger, reserveBytesOf } from '../storage/index.ts'
 import type { Closable, Setup } from './setup.ts'
-import { areVotesLost, knowsOfOthers } from './starts.ts'
 
 const VOTES_LOST =
   "the data folder lacks this key's latest votes: it is new, or a copy. The replica abstains until they no longer matter"

@@ -3,8 +3,8 @@ import { findKeyOwner } from '../../p2p/key-owner.ts'
 import type { TransportKey } from '../../p2p/keys.ts'
 import type { Logger } from '../../protocol/ports.ts'
 import type { ReplicaContext } from '../../replica/index.ts'
-import type { NodeConfig } from '../config/config.ts'
-import { DEFAULTS } from '../config/config-defaults.ts'
+import type { NodeConfig } from '../config/index.ts'
+import { DEFAULTS } from '../config/index.ts'
 
 /**
  * Refuses to start if another process with this replica's key is listening at the address that its peers dial. Two

@@ -13,26 +13,23 @@ import {
   type PeerBudgetOptions,
   type ReplicaContext,
 } from '../../replica/index.ts'
-import type { CreateAttester } from '../api/attester.ts'
-import { warnOfDeployment } from '../checkup/deployment-checkup.ts'
-import { sandboxProblem, sandboxProblemText } from '../checkup/sandbox-test.ts'
-import { selfTest, slowCurvesText } from '../checkup/self-test.ts'
-import type { NodeConfig } from '../config/config.ts'
-import { DEFAULTS } from '../config/config-defaults.ts'
-import { loadContracts } from '../config/contract-modules.ts'
-import type { LiveOptions } from '../config/live-options.ts'
+import type { CreateAttester } from '../api/index.ts'
+import { QueryScheduler } from '../api/index.ts'
+import {
+  checkFoundingKeys,
+  sandboxProblem,
+  sandboxProblemText,
+  selfTest,
+  slowCurvesText,
+  warnOfDeployment,
+} from '../checkup/index.ts'
+import type { LiveOptions, NodeConfig } from '../config/index.ts'
+import { DEFAULTS, loadContracts } from '../config/index.ts'
+import { replicaInfo, withWritableKeys } from '../identity/index.ts'
 import type { NodeOptions } from '../interface.ts'
-import { checkFoundingKeys } from '../keys/founding-keys.ts'
-import { type ReplicaKeys, readReplicaKeys } from '../keys/keystore.ts'
-import { withWritableKeys } from '../keys/writable-keys.ts'
-import { divideOpenFiles, type OpenFiles } from '../machine/open-files.ts'
-import { contractReports } from '../monitoring/contract-reports.ts'
-import { ContractWatchdog } from '../monitoring/contract-watchdog.ts'
-import { CounterMap } from '../monitoring/counters.ts'
-import { shieldLogger } from '../monitoring/logger.ts'
-import { createTracing } from '../monitoring/tracing.ts'
-import { QueryScheduler } from '../query-scheduler.ts'
-import { replicaInfo } from './replica-info.ts'
+import { type ReplicaKeys, readReplicaKeys } from '../keys/index.ts'
+import { divideOpenFiles, type OpenFiles } from '../machine/index.ts'
+import { ContractWatchdog, CounterMap, contractReports, createTracing, shieldLogger } from '../monitoring/index.ts'
 
 /** Node options with extra overrides for tests and benchmarks. */
 export interface TunedOptions extends NodeOptions {

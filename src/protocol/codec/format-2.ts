@@ -5,7 +5,7 @@ import { type Digest, type Genesis, type Height, ROLES, type ViewId } from '../t
 import { digestBytes } from './statements.ts'
 
 /**
- * The genesis schema and signed statements of the first release, whose ledgers have format 2. src/apps/common/ledger-format-2/
+ * The genesis schema and signed statements of the first release, whose ledgers have format 2. src/apps/ledger-format-2/
  * reads such a ledger. The code here is kept out of that folder, because `parseGenesis` and the light client are
  * synchronous and cannot load it on demand. The same applies to src/client/format-2.ts, which verifies format-2
  * certificates, and to src/node/storage/format-2-genesis.ts, which computes block 0.

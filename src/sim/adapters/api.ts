@@ -1,9 +1,7 @@
 import type { FastifyInstance } from 'fastify'
 import type { Runtime } from '../../contracts/index.ts'
-import type { RouteModules } from '../../node/api/modules.ts'
-import { ProblemError, reportedProblem } from '../../node/api/problems.ts'
-import { readRoutes } from '../../node/api/reads.ts'
-import { transactionRoutes } from '../../node/api/transactions.ts'
+import type { RouteModules } from '../../node/api/index.ts'
+import { ProblemError, readRoutes, reportedProblem, transactionRoutes } from '../../node/api/index.ts'
 import type { Running } from '../machine.ts'
 
 export interface SimRequest {

@@ -1,7 +1,7 @@
 import { cpSync, rmSync } from 'node:fs'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { CoreTimings } from '../../../src/consensus/index.ts'
-import { markerOf } from '../../../src/node/startup/starts.ts'
+import { markerOf } from '../../../src/node/identity/starts.ts'
 import type { Logger } from '../../../src/protocol/ports.ts'
 import { PATIENT, silent, until } from '../../support/in-process.ts'
 import { LONG_VALIDITY, RealNetwork } from '../../support/real-network.ts'

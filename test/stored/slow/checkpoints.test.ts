@@ -5,7 +5,7 @@ import { SHELVES, Shelves, STOCK } from '../../../scripts/release/fixtures/shelv
 import { releasesSince } from '../../../scripts/release/releases.mjs'
 import { defineLog } from '../../../src/contracts/index.ts'
 import { startNetwork } from '../../../src/index.ts'
-import { stableIn } from '../../../src/node/embedded/log/checkpoints/log-state.ts'
+import { stableIn } from '../../../src/node/services/checkpoints/log-state.ts'
 import { spawned } from '../../cli/support.ts'
 import { PATIENTLY } from '../../support/replicated.ts'
 import { changeJson, etalon, fixtureCopies, jsonOf, type Place, sha256Of } from '../support.ts'

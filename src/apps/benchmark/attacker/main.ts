@@ -1,5 +1,5 @@
 import { setFlagsFromString } from 'node:v8'
-import { V8_FLAGS } from '../../../node/machine/v8-flags.ts'
+import { V8_FLAGS } from '../../../node/machine/index.ts'
 import { BEHAVIOURS } from '../behaviours.ts'
 import { ATTACKS } from './attacks.ts'
 import { runAttacker } from './run.ts'

@@ -1,7 +1,7 @@
 import { toHex } from '../../../base/bytes.ts'
 import { timeText } from '../../../base/time-text.ts'
 import type { LightClient } from '../../../client/light-client.ts'
-import { fields, html, list, section, webPage } from '../../common/page.ts'
+import { fields, html, list, section, webPage } from '../../reporting/index.ts'
 import type { SeriesSum } from '../series/sum.ts'
 import type { SeriesVerdict } from '../series/verdict.ts'
 import { energyChart } from './chart.ts'

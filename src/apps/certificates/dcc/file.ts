@@ -1,12 +1,7 @@
 import { createHash } from 'node:crypto'
-import { openContainer } from '../../common/x509/cms.ts'
-import {
-  type SignatureFinding,
-  type SignatureReport,
-  TRUST_NOT_CHECKED,
-  type TrustFinding,
-} from '../../common/x509/report.ts'
-import { judgeTrust, oneLine, type TrustStore } from '../../common/x509/trust.ts'
+import { judgeTrust, oneLine, openContainer, TRUST_NOT_CHECKED } from '../../x509/index.ts'
+import type { SignatureFinding, SignatureReport, TrustFinding } from '../../x509/report.ts'
+import type { TrustStore } from '../../x509/trust.ts'
 import { type Certificate, certificateOf } from './certificate.ts'
 import { checkXmlSignature } from './signature.ts'
 import { CERTIFICATE_BYTES_MAX, certificateTooLarge } from './size.ts'

@@ -1,5 +1,5 @@
-import type { Undecided } from '../../common/undecided.ts'
-import type { SignatureReport } from '../../common/x509/report.ts'
+import type { Undecided } from '../../verdicts/index.ts'
+import type { SignatureReport } from '../../x509/report.ts'
 import type { Certificate } from './certificate.ts'
 
 /**

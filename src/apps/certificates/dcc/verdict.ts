@@ -1,6 +1,6 @@
-import { UNCOVERED_SIGNER, unconfirmedKeys } from '../../common/undecided.ts'
-import { fingerprintOf } from '../../common/x509/signer.ts'
-import type { TrustStore } from '../../common/x509/trust.ts'
+import { UNCOVERED_SIGNER, unconfirmedKeys } from '../../verdicts/index.ts'
+import { fingerprintOf } from '../../x509/index.ts'
+import type { TrustStore } from '../../x509/trust.ts'
 import { readCertificateFile, reportSignature } from './file.ts'
 import type { CertificateVerdict } from './interface.ts'
 

@@ -1,4 +1,4 @@
-import type { MetricFamily } from '../../../node/monitoring/metric-families.ts'
+import type { MetricFamily } from '../../../node/monitoring/index.ts'
 import type { Progress } from './feed.ts'
 
 const lagOf = ({ finalized, position }: Progress): number => Math.max(0, finalized - position.height)

@@ -1,9 +1,15 @@
 import { usage } from '../../../base/errors.ts'
 import { unmarked } from '../../../metrology/formats/spreadsheet.ts'
-import { isBlank, isSpreadsheetError } from '../../common/table/numbers.ts'
-import { badTable, type Row } from '../../common/table/records.ts'
-import { isRowNumberTitle } from '../../common/table/row-numbers.ts'
-import { columnNamed, plainTitle, titleList } from '../../common/table/table.ts'
+import {
+  badTable,
+  columnNamed,
+  isBlank,
+  isRowNumberTitle,
+  isSpreadsheetError,
+  plainTitle,
+  type Row,
+  titleList,
+} from '../../tables/index.ts'
 
 /** Finds the columns of a fuel statement or a station register by their titles. */
 

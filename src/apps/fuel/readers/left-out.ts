@@ -1,6 +1,5 @@
 import type { EtalonError } from '../../../base/errors.ts'
-import { type DroppedLines, LISTED_LINES_MAX } from '../../common/table/dropped.ts'
-import { badTable, quoted } from '../../common/table/records.ts'
+import { badTable, type DroppedLines, LISTED_LINES_MAX, quoted } from '../../tables/index.ts'
 
 /** Maximum number of distinct reasons to track. Some reasons quote a cell, so their number is otherwise unbounded. */
 const REASONS_MAX = 50

@@ -1,4 +1,4 @@
-import { badTable, quoted } from '../../common/table/records.ts'
+import { badTable, quoted } from '../../tables/index.ts'
 import { plainText } from './columns.ts'
 import { numbersOf } from './values.ts'
 

@@ -1,4 +1,4 @@
-import { quoted } from '../../common/table/records.ts'
+import { quoted } from '../../tables/index.ts'
 import { plainText } from './columns.ts'
 import { inOrder, isSameRefuel, type Refuel } from './refuel.ts'
 import { cachedByText } from './values.ts'

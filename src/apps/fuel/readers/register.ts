@@ -4,7 +4,9 @@ import { Id, LISTING_LENGTHS_MAX } from '../../../contracts/fuel/model.ts'
 import {
   badTable,
   CSV_DIALECT,
+  countsRows,
   HEAD_LINES_MAX,
+  isBareIdTitle,
   LINE_BREAK,
   quoted,
   type Row,
@@ -12,10 +14,10 @@ import {
   refuseBinary,
   rowOf,
   separatorOf,
+  whyNoData,
+  widthOf,
   withPathInErrors,
-} from '../../common/table/records.ts'
-import { countsRows, isBareIdTitle } from '../../common/table/row-numbers.ts'
-import { whyNoData, widthOf } from '../../common/table/table.ts'
+} from '../../tables/index.ts'
 import { Columns, plainText, type Titles } from './columns.ts'
 import { LeftOut, noRows } from './left-out.ts'
 import { PLACE_FORMS, PLACE_TITLES, type Position, plainNumber, positionsOf, refuseRounded } from './places.ts'

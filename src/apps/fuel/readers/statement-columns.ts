@@ -1,5 +1,4 @@
-import { badTable, quoted, type Row } from '../../common/table/records.ts'
-import { plainTitle } from '../../common/table/table.ts'
+import { badTable, plainTitle, quoted, type Row } from '../../tables/index.ts'
 import { Columns, type Forms, type Titles } from './columns.ts'
 import { PLACE_FORMS, PLACE_TITLES } from './places.ts'
 import { isBicoTitle, isNozzleTitle, isPumpTitle } from './pumps.ts'

@@ -1,7 +1,13 @@
-import { type DateOrder, readClock, readDate } from '../../common/table/dates.ts'
-import type { MonthNames } from '../../common/table/month-names.ts'
-import { decimalMarkOf, possibleNumbersWith } from '../../common/table/numbers.ts'
-import { badTable, quoted } from '../../common/table/records.ts'
+import {
+  badTable,
+  type DateOrder,
+  decimalMarkOf,
+  possibleNumbersWith,
+  quoted,
+  readClock,
+  readDate,
+} from '../../tables/index.ts'
+import type { MonthNames } from './month-names.ts'
 
 /**
  * Parses columns of numbers and times. A cell's meaning can depend on the other cells, so each column is parsed as a

@@ -1,6 +1,6 @@
 import { toHex } from '../../../base/bytes.ts'
 import type { LightClient } from '../../../client/light-client.ts'
-import { fields, html, list, section, table, webPage } from '../../common/page.ts'
+import { fields, html, list, section, table, webPage } from '../../reporting/index.ts'
 import { type FuelReport, tablesOf } from './report.ts'
 
 /** Renders the verdict on a station or a dispenser as a printable HTML page. */

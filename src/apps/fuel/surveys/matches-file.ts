@@ -2,14 +2,7 @@ import { existsSync } from 'node:fs'
 import type { StationListing } from '../../../contracts/fuel/model.ts'
 import { csvLine } from '../../../metrology/formats/spreadsheet.ts'
 import { replaceFile } from '../../../platform/replace-file.ts'
-import {
-  badTable,
-  HEAD_LINES_MAX,
-  quoted,
-  readTableText,
-  rowsOf,
-  withPathInErrors,
-} from '../../common/table/records.ts'
+import { badTable, HEAD_LINES_MAX, quoted, readTableText, rowsOf, withPathInErrors } from '../../tables/index.ts'
 import { Columns } from '../readers/columns.ts'
 import { type Place, placeKey } from '../readers/places.ts'
 import type { Refuel } from '../readers/refuel.ts'

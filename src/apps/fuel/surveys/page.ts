@@ -1,4 +1,4 @@
-import { fields, html, list, section, table, webPage } from '../../common/page.ts'
+import { fields, html, list, section, table, webPage } from '../../reporting/index.ts'
 import { fileName, type StatementFile } from '../readers/refuel.ts'
 import { deviationText } from '../reports/phrases.ts'
 import type { Period } from './period.ts'

@@ -4,8 +4,8 @@ import { type Static, Type } from 'typebox'
 import { EtalonError } from '../../../base/errors.ts'
 import { encodeCanonical } from '../../../contracts/engine/canonical.ts'
 import { MONTH_PATTERN } from '../../../contracts/fuel/model.ts'
-import { readDocument } from '../../../node/files/json-document.ts'
-import { jsonFileText, writeNewFile } from '../../../node/files/new-file.ts'
+import { readDocument } from '../../../platform/json-document.ts'
+import { jsonFileText, writeNewFile } from '../../../platform/new-file.ts'
 
 /**
  * The fleet's private record of a report, which lets an inspector repeat the calculation from the statement. The record

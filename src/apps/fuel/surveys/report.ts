@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
 import { nativeSuite } from '../../../base/crypto/native.ts'
 import { EtalonError } from '../../../base/errors.ts'
+import { readEach } from '../../../base/read-each.ts'
 import type { CoreClient } from '../../../client/index.ts'
 import {
   digestAfter,
@@ -14,9 +15,8 @@ import {
   stationEvidence,
   surveys,
 } from '../../../contracts/fuel/model.ts'
-import { unreadable } from '../../../node/files/bounded-file.ts'
-import type { Say } from '../../common/progress.ts'
-import { readEach } from '../../common/read-each.ts'
+import { unreadable } from '../../../platform/bounded-file.ts'
+import type { Say } from '../../reporting/index.ts'
 import { logNameOf } from '../readers/logs/level-log.ts'
 import type { Place } from '../readers/places.ts'
 import { READING } from '../readers/reading.ts'

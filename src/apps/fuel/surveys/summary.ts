@@ -1,4 +1,4 @@
-import { droppedFields } from '../../common/table/dropped.ts'
+import { droppedFields } from '../../tables/index.ts'
 import { placeLabel } from '../readers/places.ts'
 import type { StatementFile } from '../readers/refuel.ts'
 import { deviationOf } from '../reports/figures.ts'

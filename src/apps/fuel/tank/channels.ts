@@ -1,8 +1,16 @@
 import { usage } from '../../../base/errors.ts'
-import { readClock, readDateInAnyOrder } from '../../common/table/dates.ts'
-import { isBlank } from '../../common/table/numbers.ts'
-import { badTable, quoted, type Row } from '../../common/table/records.ts'
-import { columnNamed, plainTitle, type Table, titleList } from '../../common/table/table.ts'
+import {
+  badTable,
+  columnNamed,
+  isBlank,
+  plainTitle,
+  quoted,
+  type Row,
+  readClock,
+  readDateInAnyOrder,
+  type Table,
+  titleList,
+} from '../../tables/index.ts'
 
 /**
  * Finds the quantities (channels) in a log. In the wide layout, each has its own column. In the long layout, each row

@@ -1,5 +1,5 @@
 import { EtalonError, usage } from '../../../base/errors.ts'
-import { badTable } from '../../common/table/records.ts'
+import { badTable } from '../../tables/index.ts'
 import { otherVehicleIn } from './channels.ts'
 import { withoutFalseLevels } from './false-levels.ts'
 import { findRefuels } from './find-refuels.ts'

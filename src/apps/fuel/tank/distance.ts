@@ -1,6 +1,4 @@
-import { decimalMarkOf, isBlank, possibleNumbersWith } from '../../common/table/numbers.ts'
-import { badTable, quoted } from '../../common/table/records.ts'
-import { plainTitle } from '../../common/table/table.ts'
+import { badTable, decimalMarkOf, isBlank, plainTitle, possibleNumbersWith, quoted } from '../../tables/index.ts'
 import { type Channel, namedChannel } from './channels.ts'
 import type { Log } from './log.ts'
 

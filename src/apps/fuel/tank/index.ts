@@ -1,5 +1,5 @@
 import { usage } from '../../../base/errors.ts'
-import { byReason, type DroppedLines } from '../../common/table/dropped.ts'
+import { byReason, type DroppedLines } from '../../tables/index.ts'
 import { measuredVolume } from '../commitments.ts'
 import { isVolume, type LevelUnit } from './channels.ts'
 import { isJson, parseLists } from './json-levels.ts'

@@ -1,6 +1,5 @@
 import { EtalonError } from '../../../base/errors.ts'
-import { readDate } from '../../common/table/dates.ts'
-import { badTable, withPathInErrors } from '../../common/table/records.ts'
+import { badTable, readDate, withPathInErrors } from '../../tables/index.ts'
 import type { TankLevels } from '../commitments.ts'
 import { isVolume } from './channels.ts'
 import { LEAVE_OUT, type RefuelLevels, refuelInRows } from './chosen-rows.ts'

@@ -1,6 +1,6 @@
 import { usage } from '../../../base/errors.ts'
-import { badTable, LINE_BREAK } from '../../common/table/records.ts'
-import type { Dropped } from '../../common/table/table.ts'
+import type { Dropped } from '../../tables/index.ts'
+import { badTable, LINE_BREAK } from '../../tables/index.ts'
 import { isVolume, otherVehicleIn } from './channels.ts'
 import { distancesOf } from './distance.ts'
 import { withoutFalseLevels } from './false-levels.ts'

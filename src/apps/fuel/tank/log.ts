@@ -1,6 +1,15 @@
-import { decimalMarkOf, isBlank, possibleNumbers, possibleNumbersWith } from '../../common/table/numbers.ts'
-import { badTable, quoted, type Row } from '../../common/table/records.ts'
-import { type Dropped, parseTable, type Table } from '../../common/table/table.ts'
+import {
+  badTable,
+  type Dropped,
+  decimalMarkOf,
+  isBlank,
+  parseTable,
+  possibleNumbers,
+  possibleNumbersWith,
+  quoted,
+  type Row,
+  type Table,
+} from '../../tables/index.ts'
 import {
   type Channel,
   channelsOf,

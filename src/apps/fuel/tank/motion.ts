@@ -1,5 +1,4 @@
-import { decimalMarkOf, possibleNumbersWith } from '../../common/table/numbers.ts'
-import { plainTitle } from '../../common/table/table.ts'
+import { decimalMarkOf, plainTitle, possibleNumbersWith } from '../../tables/index.ts'
 import type { Channel, Quantity } from './channels.ts'
 import { firstFrom, KM_PER_MILE } from './distance.ts'
 import type { Log, Sample } from './log.ts'

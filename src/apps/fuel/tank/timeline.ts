@@ -1,8 +1,17 @@
 import { DAY_MS } from '../../../base/units.ts'
-import { type DateOrder, dateOrdersOf, readClock, readDate, readDateInAnyOrder } from '../../common/table/dates.ts'
-import { decimalMarkOf, isBlank, possibleNumbersWith } from '../../common/table/numbers.ts'
-import { badTable, quoted } from '../../common/table/records.ts'
-import { plainTitle } from '../../common/table/table.ts'
+import {
+  badTable,
+  type DateOrder,
+  dateOrdersOf,
+  decimalMarkOf,
+  isBlank,
+  plainTitle,
+  possibleNumbersWith,
+  quoted,
+  readClock,
+  readDate,
+  readDateInAnyOrder,
+} from '../../tables/index.ts'
 import type { Log, Sample } from './log.ts'
 
 /** Reads a log's timestamps, and determines the order of its samples. */

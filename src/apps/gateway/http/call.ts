@@ -1,8 +1,8 @@
 import { EtalonError, usage } from '../../../base/errors.ts'
+import { parseJson } from '../../../base/file-json.ts'
 import { dial } from '../../../client/transport/dial.ts'
 import { dialError, isUntrusted } from '../../../client/transport/dial-errors.ts'
 import { ResponseTooLong } from '../../../client/transport/response-text.ts'
-import { parseJson } from '../../../metrology/formats/containers/json-span.ts'
 
 /** Calls the HTTP routes of a running gateway. */
 

@@ -12,7 +12,7 @@ import {
   object,
   type Schema,
   text,
-} from '../../../node/api/description.ts'
+} from '../../../node/api/index.ts'
 import { FINDING_CODES } from '../store/rows.ts'
 
 /**

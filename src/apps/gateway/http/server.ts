@@ -1,12 +1,17 @@
 import fastify, { type FastifyError, type FastifyInstance, type FastifyReply } from 'fastify'
 import type { ErrorCode } from '../../../base/error-catalogue.ts'
 import { EtalonError } from '../../../base/errors.ts'
-import { boundBodies, boundConnections } from '../../../node/api/bounds.ts'
-import { httpServer } from '../../../node/api/http-server.ts'
-import { ProblemError, problem } from '../../../node/api/problems.ts'
-import { TrustedProxies } from '../../../node/api/proxies.ts'
-import type { Problem } from '../../../node/api/responses.ts'
-import { TlsCertificate, type TlsFiles } from '../../../node/api/tls-certificate.ts'
+import type { Problem } from '../../../node/api/index.ts'
+import {
+  boundBodies,
+  boundConnections,
+  httpServer,
+  ProblemError,
+  problem,
+  TlsCertificate,
+  type TlsFiles,
+  TrustedProxies,
+} from '../../../node/api/index.ts'
 import type { Logger } from '../../../protocol/ports.ts'
 import { DELIVERY_BYTES_MAX } from '../inbox.ts'
 import { demandAccess, type Tokens } from './access.ts'

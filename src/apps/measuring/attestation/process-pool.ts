@@ -1,6 +1,6 @@
 import { MIB } from '../../../base/units.ts'
-import type { ProgramLimits } from '../../../node/api/attester.ts'
-import { ProblemError } from '../../../node/api/problems.ts'
+import type { ProgramLimits } from '../../../node/api/index.ts'
+import { ProblemError } from '../../../node/api/index.ts'
 import { ProgramProcess } from './program-process.ts'
 
 /**

@@ -22,14 +22,14 @@ import {
 } from '../../../contracts/measuring/model.ts'
 import { attestationStatement } from '../../../metrology/rules/attestation.ts'
 import type {
+  AttestationAnswer,
   AttestationOptions,
   AttestationRequest,
   Attester,
   AttesterModules,
   CreateAttester,
-} from '../../../node/api/attester.ts'
-import { ProblemError } from '../../../node/api/problems.ts'
-import type { AttestationAnswer } from '../../../node/api/responses.ts'
+} from '../../../node/api/index.ts'
+import { ProblemError } from '../../../node/api/index.ts'
 import type { Signer } from '../../../protocol/ports.ts'
 import type { ViewId } from '../../../protocol/types/index.ts'
 import type { ReplicaContext } from '../../../replica/index.ts'

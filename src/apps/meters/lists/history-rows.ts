@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib'
-import type { Row } from '../../common/table/records.ts'
+import type { Row } from '../../tables/index.ts'
 import type { ListFile } from '../readers/lists/list-file.ts'
 import { type AnyRequest, type HistoryRules, type Refusal, subjectOf } from './action.ts'
 import type { Duplicates } from './duplicates.ts'

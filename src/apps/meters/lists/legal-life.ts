@@ -1,7 +1,7 @@
 import { hasPeriodSet } from '../../../metrology/rules/pki/condition.ts'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
 import { endorsementBy, hasPeriod, isExchanged } from '../../../metrology/rules/pki/legal-life.ts'
-import { quoted } from '../../common/table/records.ts'
+import { quoted } from '../../tables/index.ts'
 import { BadRow, type Cells } from '../readers/lists/cells.ts'
 import { resultOf } from '../readers/lists/register-cells.ts'
 import type { Refusal } from './action.ts'

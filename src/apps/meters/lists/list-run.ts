@@ -4,7 +4,7 @@ import { type Delivery, IN_FLIGHT_MAX, type Sender } from '../../../client/calls
 import { PAGE_MAX } from '../../../contracts/engine/argument-types.ts'
 import { remedyOf } from '../../../contracts/remedies.ts'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
-import type { Row } from '../../common/table/records.ts'
+import type { Row } from '../../tables/index.ts'
 import { type AnyAction, type AnyRequest, type Located, type Refusal, type Submitter, subjectOf } from './action.ts'
 import { DryRun } from './dry-run.ts'
 import type { Registry } from './registry.ts'

@@ -1,4 +1,5 @@
 import { EtalonError } from '../../../base/errors.ts'
+import { READS_AT_ONCE } from '../../../base/read-each.ts'
 import { SerialQueue } from '../../../base/serial-queue.ts'
 import { DAY_MS } from '../../../base/units.ts'
 import type { CoreClient } from '../../../client/index.ts'
@@ -9,7 +10,6 @@ import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.t
 import type { LicenceRecord } from '../../../metrology/rules/pki/licences.ts'
 import type { RegisterRow } from '../../../metrology/rules/pki/register-row.ts'
 import type { Height, Role } from '../../../protocol/types/index.ts'
-import { READS_AT_ONCE } from '../../common/read-each.ts'
 import { instrumentStateKey } from '../../records/index.ts'
 import { approvalStateKey } from '../type-approval.ts'
 import type { Refusal } from './action.ts'

@@ -1,7 +1,7 @@
 import { closeSync, openSync, rmSync, writeFileSync } from 'node:fs'
 import { csvLine } from '../../../metrology/formats/spreadsheet.ts'
 import { OWNER_ONLY } from '../../../platform/private-files.ts'
-import type { Row } from '../../common/table/records.ts'
+import type { Row } from '../../tables/index.ts'
 import type { ListFile } from '../readers/lists/list-file.ts'
 import type { Refusal } from './action.ts'
 

@@ -1,5 +1,4 @@
-import type { DroppedLines } from '../../common/table/dropped.ts'
-import type { Dropped } from '../../common/table/table.ts'
+import type { Dropped, DroppedLines } from '../../tables/index.ts'
 import type { Refusal } from './action.ts'
 
 /** Counts the outcomes of a list run. */

@@ -3,7 +3,7 @@ import { timeText } from '../../../base/time-text.ts'
 import { factsOf, isSameEvent } from '../../../metrology/rules/pki/condition.ts'
 import type { HistoryEntry, InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
 import { kindsAt, type LicenceRecord, termAt } from '../../../metrology/rules/pki/licences.ts'
-import { isBareIdTitle } from '../../common/table/row-numbers.ts'
+import { isBareIdTitle } from '../../tables/index.ts'
 import { bad, type Cells } from '../readers/lists/cells.ts'
 import {
   dayAfter,

@@ -8,8 +8,8 @@ import { KEY_TEXT_LENGTH_MAX, parseKeyText } from '../../../metrology/formats/co
 import { isProblem, type Problem } from '../../../metrology/formats/frozen/problem.ts'
 import { type KeyCurve, type PublicKey, parsePublicKey } from '../../../metrology/formats/frozen/public-key.ts'
 import { ownScheme } from '../../../metrology/rules/pki/signed-record.ts'
-import { FILE_BYTES_MAX, readBinaryFile } from '../../../node/files/whole-file.ts'
-import { readSecretText } from '../../../node/keys/keystore.ts'
+import { readSecretText } from '../../../node/keys/index.ts'
+import { FILE_BYTES_MAX, readBinaryFile } from '../../../platform/whole-file.ts'
 import { certifiedKey } from './lists/certified-key.ts'
 
 /**

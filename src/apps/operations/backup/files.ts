@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto'
 import { readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { EtalonError } from '../../../base/errors.ts'
-import { readBinaryFile } from '../../../node/files/whole-file.ts'
 import { portablePath } from '../../../platform/files.ts'
 import { createPrivateFolder, writeNewSynced } from '../../../platform/private-files.ts'
+import { readBinaryFile } from '../../../platform/whole-file.ts'
 import type { ContractVersion } from '../../../protocol/types/index.ts'
 
 /**

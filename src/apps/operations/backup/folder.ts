@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, readdirSync, renameSync, rmdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { EtalonError } from '../../../base/errors.ts'
-import { syncFolderIfPossible } from '../../../node/files/create-file.ts'
+import { syncFolderIfPossible } from '../../../platform/create-file.ts'
 import { createPrivateFolder, writeNewSynced } from '../../../platform/private-files.ts'
 import { BACKUP, describeFiles } from './files.ts'
 

@@ -1,9 +1,9 @@
 import { existsSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { EtalonError } from '../../../base/errors.ts'
-import { parseJson } from '../../../metrology/formats/containers/json-span.ts'
-import { readTextFile } from '../../../node/files/whole-file.ts'
+import { parseJson } from '../../../base/file-json.ts'
 import { createPrivateFolder } from '../../../platform/private-files.ts'
+import { readTextFile } from '../../../platform/whole-file.ts'
 import type { Address } from '../../gateway/index.ts'
 import {
   checkRecords,

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { EtalonError } from '../../../base/errors.ts'
-import { parseJson } from '../../../metrology/formats/containers/json-span.ts'
-import { readTextFile } from '../../../node/files/whole-file.ts'
+import { parseJson } from '../../../base/file-json.ts'
+import { readTextFile } from '../../../platform/whole-file.ts'
 import { BACKUP, type Manifest, wrongFiles } from './files.ts'
 
 /** Maximum size of a backup's manifest, which lists every file. */

@@ -3,8 +3,8 @@ import Type, { type Static } from 'typebox'
 import { EtalonError } from '../../../base/errors.ts'
 import { keyProblem } from '../../../contracts/identity/model.ts'
 import { httpPathProblem, parsePeerAddress } from '../../../net/peer-address.ts'
-import { readDocument } from '../../../node/files/json-document.ts'
 import { isTransportPeerId } from '../../../p2p/keys.ts'
+import { readDocument } from '../../../platform/json-document.ts'
 import { ROLES, type Role } from '../../../protocol/types/index.ts'
 
 const Closed = { additionalProperties: false } as const

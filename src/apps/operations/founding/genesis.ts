@@ -2,10 +2,10 @@ import { nobleSuite } from '../../../base/crypto/index.ts'
 import { EtalonError } from '../../../base/errors.ts'
 import { type Contract, createRuntime, type Warning } from '../../../contracts/index.ts'
 import { warningText } from '../../../contracts/taken-names.ts'
-import { refuseReplicaIds } from '../../../node/checkup/replica-ids.ts'
+import { refuseReplicaIds } from '../../../node/checkup/index.ts'
 import { parseGenesis } from '../../../protocol/codec/genesis.ts'
 import type { Genesis } from '../../../protocol/types/index.ts'
-import type { Say } from '../../common/progress.ts'
+import type { Say } from '../../reporting/index.ts'
 import type { Founder } from './founder.ts'
 
 /** Builds the genesis for these founders. The result does not depend on their order. */

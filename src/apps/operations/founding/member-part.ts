@@ -1,7 +1,7 @@
 import Type, { type Static } from 'typebox'
 import { EtalonError } from '../../../base/errors.ts'
 import { keyProblem } from '../../../contracts/identity/model.ts'
-import { readDocument } from '../../../node/files/json-document.ts'
+import { readDocument } from '../../../platform/json-document.ts'
 
 /**
  * Schema of the public part of a member's key. It has its own module so that the signing commands, which all need it,

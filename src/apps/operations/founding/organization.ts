@@ -1,11 +1,15 @@
 import { join } from 'node:path'
 import { toHex, utf8 } from '../../../base/bytes.ts'
 import { type MemberKey, readMemberKey } from '../../../client/keys.ts'
-import type { NodeConfigFile } from '../../../node/config/config.ts'
-import { generateMemberKey } from '../../../node/config/network-files.ts'
-import { refuseExisting, writeNewJson } from '../../../node/files/new-file.ts'
-import { generateReplicaKeys, writeReplicaKeys, writeSecretFile } from '../../../node/keys/keystore.ts'
-import { publicPartOfReplica } from '../../../node/keys/replica-part.ts'
+import type { NodeConfigFile } from '../../../node/config/index.ts'
+import { generateMemberKey } from '../../../node/config/index.ts'
+import {
+  generateReplicaKeys,
+  publicPartOfReplica,
+  writeReplicaKeys,
+  writeSecretFile,
+} from '../../../node/keys/index.ts'
+import { refuseExisting, writeNewJson } from '../../../platform/new-file.ts'
 import { createPrivateFolder } from '../../../platform/private-files.ts'
 import { admissionStatement } from '../../../protocol/codec/key-statement.ts'
 import type { Member, Role } from '../../../protocol/types/index.ts'

@@ -2,10 +2,9 @@ import Type, { type Static } from 'typebox'
 import { EtalonError } from '../../../base/errors.ts'
 import { readMemberKey } from '../../../client/index.ts'
 import { keyProblem } from '../../../contracts/identity/model.ts'
-import { readDocument } from '../../../node/files/json-document.ts'
-import { readReplicaKeys, readSecretFile } from '../../../node/keys/keystore.ts'
-import { publicPartOfReplica } from '../../../node/keys/replica-part.ts'
+import { publicPartOfReplica, readReplicaKeys, readSecretFile } from '../../../node/keys/index.ts'
 import { isTransportPeerId } from '../../../p2p/keys.ts'
+import { readDocument } from '../../../platform/json-document.ts'
 import { badPublic, readAnyMemberPart } from './member-part.ts'
 
 export { badPublic }

@@ -1,6 +1,6 @@
 import Type, { type Static } from 'typebox'
 import { EtalonError } from '../../../base/errors.ts'
-import { readDocument } from '../../../node/files/json-document.ts'
+import { readDocument } from '../../../platform/json-document.ts'
 
 /**
  * Schemas of the two JSON files in a recovery: each organization's candidate, and the statement that administrators

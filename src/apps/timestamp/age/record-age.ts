@@ -1,6 +1,6 @@
 import { timeText } from '../../../base/time-text.ts'
-import type { TrustFinding } from '../../common/x509/report.ts'
-import { judgeTrust, type TrustStore } from '../../common/x509/trust.ts'
+import type { TrustFinding } from '../../x509/index.ts'
+import { judgeTrust, type TrustStore } from '../../x509/index.ts'
 import { digest } from './hash-tree.ts'
 import { decodeRecord, leafOf, renewedHashes, rootOf } from './record.ts'
 import { damageOf, readToken, type Token } from './token.ts'

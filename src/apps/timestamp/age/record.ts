@@ -1,4 +1,4 @@
-import { bytesOf, der, membersOf, octetsOf, oid, parse, TAG, tagOf } from '../../common/x509/der.ts'
+import { bytesOf, der, membersOf, octetsOf, oid, parse, TAG, tagOf } from '../../x509/index.ts'
 import { digest, HASH_IDS, type HashName, nodeOf } from './hash-tree.ts'
 
 /** Evidence records (RFC 4998), in the form that docs/reference/proofs.md specifies. */

@@ -1,4 +1,4 @@
-import type { Undecided } from '../../common/undecided.ts'
+import type { Undecided } from '../../verdicts/index.ts'
 
 /** What time stamps prove about the age of an evidence file. */
 export interface Age {

@@ -3,12 +3,29 @@ import { SignedData, type SignerInfo } from '@peculiar/asn1-cms'
 import { AsnConvert } from '@peculiar/asn1-schema'
 import { id_ct_tstInfo, TSTInfo } from '@peculiar/asn1-tsp'
 import { Certificate, id_ce_subjectKeyIdentifier, SubjectKeyIdentifier } from '@peculiar/asn1-x509'
-import { isUnverifiable, LINKS_MAX, mayBeSignedBy } from '../../common/x509/chain.ts'
-import { attributeOf, openSigned } from '../../common/x509/cms.ts'
-import { bytesOf, der, isWellFormed, membersOf, oid, parse, TAG, tagOf, toDer } from '../../common/x509/der.ts'
-import type { Profile } from '../../common/x509/profile.ts'
-import { parseRevocationList, type RevocationList } from '../../common/x509/revocation-list.ts'
-import { extensionFlawOf, extensionOf, nameOf, profileOf } from '../../common/x509/x509.ts'
+import type { Profile } from '../../x509/index.ts'
+import {
+  attributeOf,
+  bytesOf,
+  der,
+  extensionFlawOf,
+  extensionOf,
+  isUnverifiable,
+  isWellFormed,
+  LINKS_MAX,
+  mayBeSignedBy,
+  membersOf,
+  nameOf,
+  oid,
+  openSigned,
+  parse,
+  parseRevocationList,
+  profileOf,
+  type RevocationList,
+  TAG,
+  tagOf,
+  toDer,
+} from '../../x509/index.ts'
 import { HASH_IDS, type HashName } from './hash-tree.ts'
 
 /** A time stamp token (RFC 3161). Whether its signer is trusted is checked separately. */

@@ -1,4 +1,3 @@
-import { atMostEvery } from '../../../apps/common/progress.ts'
 import {
   featuresOf,
   fileRows,
@@ -9,6 +8,7 @@ import {
   readRegister,
   surveyRules,
 } from '../../../apps/fuel/index.ts'
+import { atMostEvery } from '../../../apps/reporting/index.ts'
 import { EtalonError } from '../../../base/errors.ts'
 import type { StationListing } from '../../../contracts/index.ts'
 import type { EtalonClient } from '../../../entries/client.ts'

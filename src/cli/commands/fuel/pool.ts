@@ -8,7 +8,7 @@ import {
   sumOf,
   unmatchedNames,
 } from '../../../apps/fuel/index.ts'
-import { refuseExisting, writeNewFile } from '../../../node/files/new-file.ts'
+import { refuseExisting, writeNewFile } from '../../../platform/new-file.ts'
 import { collect, command } from '../../command.ts'
 import { printResult, say } from '../../output.ts'
 import { card, columns, escaped } from '../../table.ts'

@@ -1,7 +1,5 @@
-import { droppedFields } from '../../../apps/common/table/dropped.ts'
-import { possibleNumbers } from '../../../apps/common/table/numbers.ts'
-import { quoted, readTableText, withPathInErrors } from '../../../apps/common/table/records.ts'
 import { readTankLog, TANK_LITRES_MAX, type TankLog } from '../../../apps/fuel/index.ts'
+import { droppedFields, possibleNumbers, quoted, readTableText, withPathInErrors } from '../../../apps/tables/index.ts'
 import { command } from '../../command.ts'
 import { printResult, usage } from '../../output.ts'
 import { card } from '../../table.ts'

@@ -1,6 +1,6 @@
-import { readTableText } from '../../../apps/common/table/records.ts'
 import { ageWarnings, badLevels, countingWarnings, readLevels, toPpmOfTank } from '../../../apps/fuel/index.ts'
 import { signDer } from '../../../apps/meters/index.ts'
+import { readTableText } from '../../../apps/tables/index.ts'
 import { nativeSuite } from '../../../base/crypto/native.ts'
 import { EtalonError } from '../../../base/errors.ts'
 import {
@@ -11,8 +11,8 @@ import {
   type RefuelOpening,
   revealArguments,
 } from '../../../entries/client.ts'
-import { refuseExisting } from '../../../node/files/new-file.ts'
-import { readSecretFile, writeSecretFile } from '../../../node/keys/keystore.ts'
+import { readSecretFile, writeSecretFile } from '../../../node/keys/index.ts'
+import { refuseExisting } from '../../../platform/new-file.ts'
 import { submitting } from '../../command.ts'
 import { confirm, YES } from '../../confirm.ts'
 import { readInteger, say } from '../../output.ts'

@@ -1,4 +1,3 @@
-import { atMostEvery } from '../../../apps/common/progress.ts'
 import {
   type Computed,
   counted,
@@ -21,6 +20,7 @@ import {
   surveyIdOf,
   withCoverage,
 } from '../../../apps/fuel/index.ts'
+import { atMostEvery } from '../../../apps/reporting/index.ts'
 import type { ReportedPump, ReportedResult } from '../../../contracts/fuel/model.ts'
 import { reading, submittingAs } from '../../command.ts'
 import { CheckFailed, failUnless, printResult, say } from '../../output.ts'

@@ -1,7 +1,7 @@
-import { readDate } from '../../../apps/common/table/dates.ts'
 import { featuresOf, pumpOf } from '../../../apps/fuel/index.ts'
 import { listRegister } from '../../../apps/meters/index.ts'
 import { runsVersion } from '../../../apps/operations/index.ts'
+import { readDate } from '../../../apps/tables/index.ts'
 import { defined } from '../../../base/defined.ts'
 import { EtalonError } from '../../../base/errors.ts'
 import type { MethodResult } from '../../../client/calls/typed.ts'

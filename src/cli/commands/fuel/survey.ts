@@ -23,7 +23,7 @@ import {
   withLeadPumps,
 } from '../../../apps/fuel/index.ts'
 import { EtalonError } from '../../../base/errors.ts'
-import { refuseExisting, writeNewFile } from '../../../node/files/new-file.ts'
+import { refuseExisting, writeNewFile } from '../../../platform/new-file.ts'
 import { addingOptions, collect, command } from '../../command.ts'
 import { LISTED_MAX, printResult, readInteger, say } from '../../output.ts'
 import { card, columns, wrap } from '../../table.ts'

@@ -1,5 +1,5 @@
-import { atMostEvery } from '../../../apps/common/progress.ts'
 import { isDatabase, loadDatabaseCopy } from '../../../apps/gateway/index.ts'
+import { atMostEvery } from '../../../apps/reporting/index.ts'
 import { command } from '../../command.ts'
 import { printResult, say, usage } from '../../output.ts'
 import { addressOf, SCHEMA_OPTION, warnOfDamagedBackup } from './data.ts'

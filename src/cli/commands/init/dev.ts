@@ -1,6 +1,6 @@
 import { join } from 'node:path'
-import { createDevelopmentNetwork } from '../../../node/config/network-files.ts'
-import { readTextFile } from '../../../node/files/whole-file.ts'
+import { createDevelopmentNetwork } from '../../../node/config/index.ts'
+import { readTextFile } from '../../../platform/whole-file.ts'
 import { parseGenesis } from '../../../protocol/codec/genesis.ts'
 import { command } from '../../command.ts'
 import { printResult, readInteger, usage } from '../../output.ts'

@@ -1,5 +1,4 @@
-import { API_ADDRESS, FORWARD_URLS_MAX } from '../../../node/config/config.ts'
-import { createObserver } from '../../../node/config/observer-files.ts'
+import { API_ADDRESS, createObserver, FORWARD_URLS_MAX } from '../../../node/config/index.ts'
 import { command } from '../../command.ts'
 import { checkName } from '../../options/names.ts'
 import { printResult, say, usage } from '../../output.ts'

@@ -7,7 +7,7 @@ import {
   type Settings,
 } from '../../../apps/operations/index.ts'
 import { webSocketAddress } from '../../../net/peer-address.ts'
-import { refuseReplicaIds } from '../../../node/checkup/replica-ids.ts'
+import { refuseReplicaIds } from '../../../node/checkup/index.ts'
 import { ROLES, type Role } from '../../../protocol/types/index.ts'
 import { collect, command, type OptionsOf } from '../../command.ts'
 import { checkName, readRoles } from '../../options/names.ts'

@@ -8,11 +8,11 @@ import {
   reportSignature,
   schemaProblem,
 } from '../../../apps/certificates/index.ts'
-import type { SignatureReport } from '../../../apps/common/x509/report.ts'
-import { trustStoreOf } from '../../../apps/common/x509/trust.ts'
+import type { SignatureReport } from '../../../apps/x509/index.ts'
+import { trustStoreOf } from '../../../apps/x509/index.ts'
 import { EtalonError } from '../../../base/errors.ts'
 import type { DccRecord, DccSignatureState } from '../../../contracts/index.ts'
-import { FILE_BYTES_MAX, readBinaryFile } from '../../../node/files/whole-file.ts'
+import { FILE_BYTES_MAX, readBinaryFile } from '../../../platform/whole-file.ts'
 import { collect, group, reading, submitting } from '../../command.ts'
 import { readCertificateBytes, readTrustFiles } from '../../files/certificate-files.ts'
 import { PART } from '../../files/wrapped-file.ts'

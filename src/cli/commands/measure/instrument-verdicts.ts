@@ -5,7 +5,7 @@ import { type AnchoringReceipt, approvalNotice, resultSigner } from '../../../ap
 import { EtalonError } from '../../../base/errors.ts'
 import { type EtalonClient, instrumentStateKey, type LightClient, type ProvenState } from '../../../entries/client.ts'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
-import { readTextFile } from '../../../node/files/whole-file.ts'
+import { readTextFile } from '../../../platform/whole-file.ts'
 import { say, usage } from '../../output.ts'
 
 const OFFLINE = 'to work offline, pass --proof, or give no replica'

@@ -23,7 +23,7 @@ import {
 } from '../../../contracts/measuring/model.ts'
 import type { EtalonClient, VerifiedReceipt } from '../../../entries/client.ts'
 import { SALT_BYTES, saltedInputHash } from '../../../metrology/rules/attestation.ts'
-import { refuseExisting } from '../../../node/files/new-file.ts'
+import { refuseExisting } from '../../../platform/new-file.ts'
 import type { Digest, Height } from '../../../protocol/types/index.ts'
 import type { SubmitOptions } from '../../command.ts'
 import { say, usage } from '../../output.ts'

@@ -25,8 +25,8 @@ import {
   VECTORS_MAX,
 } from '../../../contracts/measuring/model.ts'
 import type { EtalonClient, MethodArgs, VerifiedReceipt } from '../../../entries/client.ts'
-import { refuseExisting } from '../../../node/files/new-file.ts'
-import { hashOfFile, readBinaryFile } from '../../../node/files/whole-file.ts'
+import { refuseExisting } from '../../../platform/new-file.ts'
+import { hashOfFile, readBinaryFile } from '../../../platform/whole-file.ts'
 import type { Computed } from '../../../sealed/contracts/measuring/algorithms/algorithm.ts'
 import type { SubmitOptions } from '../../command.ts'
 import { confirm } from '../../confirm.ts'

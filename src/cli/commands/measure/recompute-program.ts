@@ -30,7 +30,7 @@ import {
   profileOf,
 } from '../../../contracts/measuring/model.ts'
 import { saltedInputHash } from '../../../metrology/rules/attestation.ts'
-import { readTextFile } from '../../../node/files/whole-file.ts'
+import { readTextFile } from '../../../platform/whole-file.ts'
 import type { NetworkOptions } from '../../command.ts'
 import { parseArguments } from '../../options/arguments.ts'
 import { say, usage } from '../../output.ts'

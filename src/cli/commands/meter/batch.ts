@@ -1,4 +1,3 @@
-import { type ReceiptSummary, summarize } from '../../../apps/common/receipt-summary.ts'
 import { readInstrumentState } from '../../../apps/evidence/index.ts'
 import {
   demandAnchored,
@@ -8,6 +7,7 @@ import {
   readRecords,
 } from '../../../apps/meters/index.ts'
 import { outcomeOf, parseRecordFile } from '../../../apps/records/index.ts'
+import { type ReceiptSummary, summarize } from '../../../apps/verdicts/index.ts'
 import { toBase64 } from '../../../base/bytes.ts'
 import { nativeSuite } from '../../../base/crypto/native.ts'
 import { defined } from '../../../base/defined.ts'
@@ -25,8 +25,8 @@ import {
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
 import type { BareRecord } from '../../../metrology/rules/pki/signed-record.ts'
 import { batchStatement } from '../../../metrology/rules/pki/statements.ts'
-import { refuseExisting, writeNewFile } from '../../../node/files/new-file.ts'
-import { readTextFile } from '../../../node/files/whole-file.ts'
+import { refuseExisting, writeNewFile } from '../../../platform/new-file.ts'
+import { readTextFile } from '../../../platform/whole-file.ts'
 import { lightOf, plainCheck } from '../../check.ts'
 import { checking, type OptionsOf, reading, submitting } from '../../command.ts'
 import { verificationPage } from '../../files/verification-page.ts'

@@ -1,8 +1,6 @@
 import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
 import { join } from 'node:path'
-import { atMostEvery, timeLeft } from '../../../apps/common/progress.ts'
-import { dateOrderOption } from '../../../apps/common/table/dates.ts'
 import { callGateway } from '../../../apps/gateway/index.ts'
 import type { Checker } from '../../../apps/meters/index.ts'
 import {
@@ -13,6 +11,8 @@ import {
   RESULTS_FILE,
   runBills,
 } from '../../../apps/meters/index.ts'
+import { atMostEvery, timeLeft } from '../../../apps/reporting/index.ts'
+import { dateOrderOption } from '../../../apps/tables/index.ts'
 import { toHex } from '../../../base/bytes.ts'
 import { timeText } from '../../../base/time-text.ts'
 import { lightOf } from '../../check.ts'

@@ -5,8 +5,8 @@ import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
 import { isOcppLog, keysInLog, type LogKeys } from '../../../apps/meters/index.ts'
 import { fileText } from '../../../base/file-text.ts'
-import { writeNewFile } from '../../../node/files/new-file.ts'
-import { readTextFile } from '../../../node/files/whole-file.ts'
+import { writeNewFile } from '../../../platform/new-file.ts'
+import { readTextFile } from '../../../platform/whole-file.ts'
 import { printResult, say, usage } from '../../output.ts'
 
 /** Lets `etalon meter import` accept an OCPP backend's log instead of a list. */

@@ -8,7 +8,7 @@ import {
 } from '../../../metrology/formats/frozen/public-key.ts'
 import { KEY_USAGES } from '../../../metrology/rules/pki/key-status.ts'
 import { possessionStatement, rotationStatement } from '../../../metrology/rules/pki/statements.ts'
-import { hashOfFile } from '../../../node/files/whole-file.ts'
+import { hashOfFile } from '../../../platform/whole-file.ts'
 import { collect, command, type OptionsOf, type SubmitOptions, submitting } from '../../command.ts'
 import { recordText } from '../../files/record-file.ts'
 import { PART } from '../../files/wrapped-file.ts'

@@ -13,8 +13,8 @@ import {
   type RecordInput,
 } from '../../../metrology/rules/pki/signed-record.ts'
 import { recordStatement, timedRecordStatement } from '../../../metrology/rules/pki/statements.ts'
-import { refuseExisting } from '../../../node/files/new-file.ts'
-import { readTextFile } from '../../../node/files/whole-file.ts'
+import { refuseExisting } from '../../../platform/new-file.ts'
+import { readTextFile } from '../../../platform/whole-file.ts'
 import { addingOptions, collect, command, reading, submitting } from '../../command.ts'
 import { recordText } from '../../files/record-file.ts'
 import { PART } from '../../files/wrapped-file.ts'

@@ -1,4 +1,3 @@
-import { inFile } from '../../../apps/common/table/records.ts'
 import {
   type AnyAction,
   BadRow,
@@ -16,9 +15,10 @@ import {
   readerFor,
   type TimeField,
 } from '../../../apps/meters/index.ts'
+import { inFile } from '../../../apps/tables/index.ts'
 import { EtalonError } from '../../../base/errors.ts'
 import { remedyOf } from '../../../contracts/remedies.ts'
-import { refuseExisting } from '../../../node/files/new-file.ts'
+import { refuseExisting } from '../../../platform/new-file.ts'
 import { say, usage } from '../../output.ts'
 import type { ListOptions } from './list-options.ts'
 import { demandPki } from './pki-version.ts'

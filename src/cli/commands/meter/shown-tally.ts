@@ -1,5 +1,5 @@
-import { droppedFields } from '../../../apps/common/table/dropped.ts'
 import { Tally } from '../../../apps/meters/index.ts'
+import { droppedFields } from '../../../apps/tables/index.ts'
 import { errorDocument } from '../../output.ts'
 import { card } from '../../table.ts'
 

@@ -1,5 +1,3 @@
-import { inFile, quoted } from '../../../apps/common/table/records.ts'
-import { titleList } from '../../../apps/common/table/table.ts'
 import type { Action, AnyAction, ListMethod, Reader, RunModules } from '../../../apps/meters/index.ts'
 import {
   cellsReader,
@@ -19,12 +17,13 @@ import {
   runList,
   survey,
 } from '../../../apps/meters/index.ts'
+import { inFile, quoted, titleList } from '../../../apps/tables/index.ts'
 import { nativeSuite } from '../../../base/crypto/native.ts'
 import { EtalonError } from '../../../base/errors.ts'
 import { TIMER_MS_MAX } from '../../../base/units.ts'
 import { Sender } from '../../../client/calls/sender.ts'
 import { bulkDialersOf } from '../../../client/transport/failover.ts'
-import { refuseExisting } from '../../../node/files/new-file.ts'
+import { refuseExisting } from '../../../platform/new-file.ts'
 import type { SubmitOptions } from '../../command.ts'
 import { CheckFailed, EXIT, printResult, readDuration, say, sayError, usage, WaitText } from '../../output.ts'
 import { readerOf, submittingClient } from '../../submit/submit-call.ts'

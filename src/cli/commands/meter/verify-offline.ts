@@ -7,7 +7,7 @@ import { KEY_CURVES, type KeyCurve } from '../../../metrology/formats/frozen/pub
 import type { Reading } from '../../../metrology/formats/frozen/reading.ts'
 import { quantityText } from '../../../metrology/formats/quantity-text.ts'
 import type { BareRecord } from '../../../metrology/rules/pki/signed-record.ts'
-import { FILE_BYTES_MAX, readBinaryFile } from '../../../node/files/whole-file.ts'
+import { FILE_BYTES_MAX, readBinaryFile } from '../../../platform/whole-file.ts'
 import { command } from '../../command.ts'
 import { givenKeys, type KeyOptions } from '../../options/public-keys.ts'
 import { failUnless, printResult, usage } from '../../output.ts'

@@ -1,7 +1,6 @@
 import { badPublic, membersOf, publicPart } from '../../../apps/operations/index.ts'
 import { EtalonError } from '../../../base/errors.ts'
-import { isEncrypted } from '../../../node/keys/encrypted-secret.ts'
-import { parseSecret } from '../../../node/keys/keystore.ts'
+import { isEncrypted, parseSecret } from '../../../node/keys/index.ts'
 import type { SubmitOptions } from '../../command.ts'
 import { confirm } from '../../confirm.ts'
 import { say } from '../../output.ts'

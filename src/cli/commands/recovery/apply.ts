@@ -7,7 +7,7 @@ import {
   votesAbove,
   withLedger,
 } from '../../../apps/operations/index.ts'
-import { readConfig } from '../../../node/config/config.ts'
+import { readConfig } from '../../../node/config/index.ts'
 import { createPrivateFolder } from '../../../platform/private-files.ts'
 import { command } from '../../command.ts'
 import { CheckFailed, say } from '../../output.ts'

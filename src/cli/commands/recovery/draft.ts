@@ -1,5 +1,5 @@
 import { checkStatement, draftOf } from '../../../apps/operations/index.ts'
-import { refuseExisting, writeNewJson } from '../../../node/files/new-file.ts'
+import { refuseExisting, writeNewJson } from '../../../platform/new-file.ts'
 import { checking, collect } from '../../command.ts'
 import { genesisOf } from '../../network.ts'
 import { say } from '../../output.ts'

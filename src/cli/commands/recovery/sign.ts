@@ -5,7 +5,7 @@ import {
   signedLink,
   signStatement,
 } from '../../../apps/operations/index.ts'
-import { refuseExisting, writeNewJson } from '../../../node/files/new-file.ts'
+import { refuseExisting, writeNewJson } from '../../../platform/new-file.ts'
 import { checking } from '../../command.ts'
 import { genesisOf } from '../../network.ts'
 import { failUnless, say } from '../../output.ts'

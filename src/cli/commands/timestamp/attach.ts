@@ -1,6 +1,6 @@
 import { headersOf } from '../../../apps/evidence/index.ts'
 import { attachments, judgeAge, StampFolder, writeAttachments } from '../../../apps/timestamp/index.ts'
-import { readTextFile } from '../../../node/files/whole-file.ts'
+import { readTextFile } from '../../../platform/whole-file.ts'
 import { checking } from '../../command.ts'
 import { PART } from '../../files/wrapped-file.ts'
 import { genesisOf } from '../../network.ts'

@@ -1,4 +1,3 @@
-import { type TrustStore, trustStoreOf } from '../../../apps/common/x509/trust.ts'
 import {
   Authority,
   healthOf,
@@ -7,10 +6,9 @@ import {
   StampFolder,
   TIMESTAMP_METRICS,
 } from '../../../apps/timestamp/index.ts'
+import { type TrustStore, trustStoreOf } from '../../../apps/x509/index.ts'
 import { timeText } from '../../../base/time-text.ts'
-import { createLogger } from '../../../node/monitoring/logger.ts'
-import { registryOfFamilies } from '../../../node/monitoring/metric-families.ts'
-import { guardStandardStreams } from '../../../node/monitoring/standard-streams.ts'
+import { createLogger, guardStandardStreams, registryOfFamilies } from '../../../node/monitoring/index.ts'
 import { refuseFormat2 } from '../../../protocol/codec/format-2.ts'
 import { collect, command, reading } from '../../command.ts'
 import { blockReaderOf } from '../../connect/read-policy.ts'

@@ -1,6 +1,6 @@
 import type { CertificateVerdict } from '../../../apps/certificates/index.ts'
 import { LISTS_FALL_SHORT, verifyCertificate } from '../../../apps/certificates/index.ts'
-import { trustStoreOf } from '../../../apps/common/x509/trust.ts'
+import { trustStoreOf } from '../../../apps/x509/index.ts'
 import { readTrustFiles } from '../../files/certificate-files.ts'
 import { failUnless, printResult } from '../../output.ts'
 import { card } from '../../table.ts'

@@ -1,7 +1,7 @@
 import { seriesPage, sumReport, sumSeries } from '../../../apps/bills/index.ts'
 import { nativeSuite } from '../../../base/crypto/native.ts'
 import { fileText } from '../../../base/file-text.ts'
-import { refuseExisting, writeNewFile } from '../../../node/files/new-file.ts'
+import { refuseExisting, writeNewFile } from '../../../platform/new-file.ts'
 import { lightOf } from '../../check.ts'
 import { readQuestion, wordingOf } from '../../options/bill-period.ts'
 import { failUnless, printJson, printResult, say, usage } from '../../output.ts'

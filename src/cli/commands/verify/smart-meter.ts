@@ -10,11 +10,10 @@ import {
   type SmartMeterVerdict,
   smartMeterReport,
 } from '../../../apps/bills/index.ts'
-import { fields, html, list, section, webPage } from '../../../apps/common/page.ts'
-import { atMostEvery, timeLeft } from '../../../apps/common/progress.ts'
+import { atMostEvery, fields, html, list, section, timeLeft, webPage } from '../../../apps/reporting/index.ts'
 import { nativeSuite } from '../../../base/crypto/native.ts'
-import { refuseExisting, writeNewFile } from '../../../node/files/new-file.ts'
-import { readTextFile } from '../../../node/files/whole-file.ts'
+import { refuseExisting, writeNewFile } from '../../../platform/new-file.ts'
+import { readTextFile } from '../../../platform/whole-file.ts'
 import { lightOf } from '../../check.ts'
 import { readBillPeriod, wordingOf } from '../../options/bill-period.ts'
 import { givenKeys } from '../../options/public-keys.ts'

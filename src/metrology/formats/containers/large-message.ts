@@ -1,7 +1,7 @@
+import { parseJson } from '../../../base/file-json.ts'
 import { jsonParts } from '../../../base/json-parts.ts'
 import { withExactTotals } from './charge-detail.ts'
 import { CONTAINER_LENGTH_MAX, CONTENT_LENGTH_MIN, type Found, guess, OverLimit } from './found.ts'
-import { parseJson } from './json-span.ts'
 import { KEY_TEXT_LENGTH_MAX } from './key-text.ts'
 import { messageExcess } from './message-limits.ts'
 import { KEY_NAME, MESSAGE_DEPTH_MAX, messageRecords, statedKey } from './messages.ts'

@@ -5,7 +5,6 @@ import pg from 'pg'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { hasPgBouncer, PgBouncer } from '../../../../bench/feed/pgbouncer.ts'
 import { hasPostgres, Postgres } from '../../../../bench/feed/postgres.ts'
-import { queryWithoutTimeouts } from '../../../../src/apps/common/postgres/timeouts.ts'
 import { KEYS, RANGES } from '../../../../src/apps/gateway/store/keys.ts'
 import { openStore } from '../../../../src/apps/gateway/store/open-store.ts'
 import { copyDatabase, moveToDatabase } from '../../../../src/apps/gateway/store/postgres/copy.ts'
@@ -14,6 +13,7 @@ import { countsIn, PostgresEngine } from '../../../../src/apps/gateway/store/pos
 import { checkOwner, lockOfWriters, MIGRATIONS, namesIn } from '../../../../src/apps/gateway/store/postgres/schema.ts'
 import { Statements } from '../../../../src/apps/gateway/store/postgres/statements.ts'
 import { Store } from '../../../../src/apps/gateway/store/store.ts'
+import { queryWithoutTimeouts } from '../../../../src/apps/postgres/timeouts.ts'
 import { eventually } from '../../../support/eventually.ts'
 
 const OWNER = { network: 'aa' }

@@ -3,11 +3,11 @@ import { generateKeyPairSync, type KeyPairKeyObjectResult, X509Certificate } fro
 import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import { LocalAuthority } from '../../../../bench/timestamp/authority.ts'
-import { readCertificates } from '../../../../src/apps/common/x509/trust.ts'
 import { readToken } from '../../../../src/apps/timestamp/age/token.ts'
 import { Authority } from '../../../../src/apps/timestamp/authority.ts'
 import { Embedder, missingDataInToken } from '../../../../src/apps/timestamp/embed.ts'
 import { decoded } from '../../../../src/apps/timestamp/rounds.ts'
+import { readCertificates } from '../../../../src/apps/x509/trust.ts'
 import { certificate, der, flag, integer, oid, sequence } from '../../../support/x509.ts'
 
 const DAY_MS = 86_400_000

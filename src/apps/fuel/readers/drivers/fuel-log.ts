@@ -1,10 +1,19 @@
-import type { DateOrder } from '../../../common/table/dates.ts'
-import type { MonthNames } from '../../../common/table/month-names.ts'
-import { badTable, HEAD_LINES_MAX, quoted, type Row, rowsOf } from '../../../common/table/records.ts'
-import { REPEATED_HEADER, titleList, whyNoData, widthOf } from '../../../common/table/table.ts'
+import type { DateOrder } from '../../../tables/index.ts'
+import {
+  badTable,
+  HEAD_LINES_MAX,
+  quoted,
+  REPEATED_HEADER,
+  type Row,
+  rowsOf,
+  titleList,
+  whyNoData,
+  widthOf,
+} from '../../../tables/index.ts'
 import { KM_PER_MILE } from '../../tank/distance.ts'
 import { Columns, plainText } from '../columns.ts'
 import { LeftOut, noRows } from '../left-out.ts'
+import type { MonthNames } from '../month-names.ts'
 import { type Position, positionsOf } from '../places.ts'
 import type { Product } from '../products.ts'
 import type { FileRefuels, Refuel, StatementFile } from '../refuel.ts'

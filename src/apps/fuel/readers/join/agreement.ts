@@ -1,6 +1,6 @@
 import { median } from '../../../../base/median.ts'
 import { DAY_MS } from '../../../../base/units.ts'
-import { badTable, quoted } from '../../../common/table/records.ts'
+import { badTable, quoted } from '../../../tables/index.ts'
 import { type FileRefuels, fileName, hasClock, hasFixedTime, type Refuel } from '../refuel.ts'
 import { align, type Entry, isSameSale, isTimed, type Pair, uniquePairs } from './pairs.ts'
 

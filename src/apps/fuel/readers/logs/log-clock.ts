@@ -1,7 +1,6 @@
 import { DAY_MS, HOUR_MS } from '../../../../base/units.ts'
-import { type DateOrder, readClock, readDate } from '../../../common/table/dates.ts'
-import type { MonthNames } from '../../../common/table/month-names.ts'
-import { badTable } from '../../../common/table/records.ts'
+import { badTable, type DateOrder, readClock, readDate } from '../../../tables/index.ts'
+import type { MonthNames } from '../month-names.ts'
 import { DateColumn, numbersOf } from '../values.ts'
 
 /** The start of a trip in a file name, such as `2026-03-01 08-34-54.csv` or `trackLog-2026-Mar-01_08-34-54.csv`. */

@@ -1,4 +1,4 @@
-import { badTable, quoted, withPathInErrors } from '../../../common/table/records.ts'
+import { badTable, quoted, withPathInErrors } from '../../../tables/index.ts'
 import { levelChannel, levelUnitOf } from '../../tank/channels.ts'
 import { KM_PER_MILE } from '../../tank/distance.ts'
 import { type Rise, risesOf, type Timed } from '../../tank/merged-log.ts'

@@ -1,9 +1,7 @@
 import { basename } from 'node:path'
-import { readBinaryFile } from '../../../../node/files/whole-file.ts'
-import { badTable, readTableText } from '../../../common/table/records.ts'
-import { titleList } from '../../../common/table/table.ts'
-import { TableFile } from '../../../common/table/table-file.ts'
-import { Budget, WRAPPER_BYTES_MAX } from '../../../common/unwrap/part.ts'
+import { readBinaryFile } from '../../../../platform/whole-file.ts'
+import { badTable, readTableText, TableFile, titleList } from '../../../tables/index.ts'
+import { Budget, WRAPPER_BYTES_MAX } from '../../../unwrap/index.ts'
 import { APPS } from '../../readers/drivers/apps.ts'
 import { appOf, type FuelLog, type FuelLogOptions, readFuelLog } from '../../readers/drivers/fuel-log.ts'
 import { isLevelLog, type LevelLog, logNameOf, readLevelLog } from '../../readers/logs/level-log.ts'
@@ -44,7 +42,7 @@ export async function readMemberFile(
 /** Finds the only table in an app's ZIP backup. Damaged or ambiguous archives are left for `TableFile` to report. */
 async function onlyTableIn(path: string): Promise<string | undefined> {
   if (!/\.zip$/i.test(path)) return undefined
-  const { zipParts } = await import('../../../common/unwrap/zip.ts')
+  const { zipParts } = await import('../../../unwrap/zip.ts')
   const parts = await zipParts(readBinaryFile(path, WRAPPER_BYTES_MAX), new Budget()).catch(() => [])
   const tables = parts.filter(({ name }) => TABLE_NAME.test(name))
   return tables.length === 1 ? tables[0]?.name : undefined

@@ -1,6 +1,5 @@
 import { basename } from 'node:path'
-import { quoted } from '../../../common/table/records.ts'
-import { REPEATED_HEADER } from '../../../common/table/table.ts'
+import { quoted, REPEATED_HEADER } from '../../../tables/index.ts'
 import { REPEATED_ROW } from '../../readers/left-out.ts'
 import { counted } from '../../reports/report.ts'
 import { sumOf } from '../statistics.ts'

@@ -1,7 +1,6 @@
 import pg from 'pg'
 import { EtalonError } from '../../../../base/errors.ts'
-import { isPermanent, Pool } from '../../../common/postgres/pool.ts'
-import { ownTimeouts, queryWithoutTimeouts } from '../../../common/postgres/timeouts.ts'
+import { isPermanent, ownTimeouts, Pool, queryWithoutTimeouts } from '../../../postgres/index.ts'
 import { KEYS } from '../keys.ts'
 import {
   checkOwner,

@@ -1,6 +1,4 @@
-import { isBlank } from '../../../common/table/numbers.ts'
-import { HEAD_LINES_MAX, quoted, type Row } from '../../../common/table/records.ts'
-import { widthOf } from '../../../common/table/table.ts'
+import { HEAD_LINES_MAX, isBlank, quoted, type Row, widthOf } from '../../../tables/index.ts'
 import { isNumber, type Layout } from './layout.ts'
 import { isTime } from './time-columns.ts'
 import { unitIn } from './units.ts'

@@ -1,6 +1,5 @@
 import { usage } from '../../../../base/errors.ts'
-import { badTable, quoted, type Row } from '../../../common/table/records.ts'
-import { columnNamed, plainTitle, titleList } from '../../../common/table/table.ts'
+import { badTable, columnNamed, plainTitle, quoted, type Row, titleList } from '../../../tables/index.ts'
 import { describingColumns, rowAnnotations, sampleOf } from './annotations.ts'
 import { isNumber, type Layout } from './layout.ts'
 import type { ParsedOptions } from './options.ts'

@@ -1,6 +1,5 @@
-import { isBlank, possibleNumbers } from '../../../common/table/numbers.ts'
-import { badTable, type Row, TABLE_LINES_MAX } from '../../../common/table/records.ts'
-import type { Table } from '../../../common/table/table.ts'
+import type { Table } from '../../../tables/index.ts'
+import { badTable, isBlank, possibleNumbers, type Row, TABLE_LINES_MAX } from '../../../tables/index.ts'
 import { unitIn } from './units.ts'
 import { END, START, says } from './words.ts'
 

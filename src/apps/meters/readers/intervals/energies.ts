@@ -10,14 +10,16 @@ import {
   tenTo,
 } from '../../../../metrology/formats/frozen/decimal.ts'
 import {
+  badTable,
   type DecimalMark,
   decimalMarkOf,
   isBlank,
   isSpreadsheetError,
   possibleDecimals,
-} from '../../../common/table/numbers.ts'
-import { badTable, quoted, type Row } from '../../../common/table/records.ts'
-import { MERGED_NUMBER } from '../../../common/unwrap/merged-cells.ts'
+  quoted,
+  type Row,
+} from '../../../tables/index.ts'
+import { MERGED_NUMBER } from '../../../unwrap/index.ts'
 import type { Channel } from './channel.ts'
 import type { ParsedOptions } from './options.ts'
 import { isTime } from './time-columns.ts'

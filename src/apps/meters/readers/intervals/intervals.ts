@@ -1,6 +1,5 @@
 import { MINUTE_MS } from '../../../../base/units.ts'
-import { byReason, type DroppedLines } from '../../../common/table/dropped.ts'
-import { badTable, quoted } from '../../../common/table/records.ts'
+import { badTable, byReason, type DroppedLines, quoted } from '../../../tables/index.ts'
 import { type Annotation, cited, remarkAnnotations, rowAnnotations } from './annotations.ts'
 import { type Channel, channelOf } from './channel.ts'
 import { differences, READ_PARTS, type Value, valuesOf, wattHoursOf } from './energies.ts'

@@ -1,6 +1,17 @@
-import { isBlank, isSpreadsheetError, possibleDecimals } from '../../../common/table/numbers.ts'
-import { badTable, HEAD_LINES_MAX, type Row, rowsOf } from '../../../common/table/records.ts'
-import { type Dropped, REPEATED_HEADER, type Table, whyNoData, widthOf } from '../../../common/table/table.ts'
+import {
+  badTable,
+  type Dropped,
+  HEAD_LINES_MAX,
+  isBlank,
+  isSpreadsheetError,
+  possibleDecimals,
+  REPEATED_HEADER,
+  type Row,
+  rowsOf,
+  type Table,
+  whyNoData,
+  widthOf,
+} from '../../../tables/index.ts'
 import { isDayHeader, slotsOf, withRowPerInterval } from './day-rows.ts'
 import { withoutTableOfDays } from './side-by-side.ts'
 import { isCodedTime } from './time-codes.ts'

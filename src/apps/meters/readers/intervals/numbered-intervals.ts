@@ -1,7 +1,7 @@
 import { DAY_MS } from '../../../../base/units.ts'
-import { badTable, quoted } from '../../../common/table/records.ts'
-import type { Table } from '../../../common/table/table.ts'
-import { instantsOf, type Zone } from '../../../common/table/zones.ts'
+import type { Table } from '../../../tables/index.ts'
+import { badTable, quoted } from '../../../tables/index.ts'
+import { instantsOf, type Zone } from '../zones.ts'
 import type { Edge, WrittenTime } from './timeline.ts'
 import { END, HOUR, START, says } from './words.ts'
 

@@ -1,9 +1,8 @@
 import { usage } from '../../../../base/errors.ts'
 import { type Decimal, parseDecimal } from '../../../../metrology/formats/frozen/decimal.ts'
-import { type DateOrder, readDate } from '../../../common/table/dates.ts'
-import type { DecimalMark } from '../../../common/table/numbers.ts'
-import { quoted } from '../../../common/table/records.ts'
-import { type Zone, zoneNamed } from '../../../common/table/zones.ts'
+import type { DecimalMark } from '../../../tables/index.ts'
+import { type DateOrder, quoted, readDate } from '../../../tables/index.ts'
+import { type Zone, zoneNamed } from '../zones.ts'
 import { type Edge, STEP_MINUTES } from './timeline.ts'
 import { UNITS, type Unit, unitNamed } from './units.ts'
 import type { Direction } from './words.ts'
@@ -54,7 +53,7 @@ export interface ParsedOptions extends Pick<IntervalOptions, 'column' | 'timeCol
   readonly edge: Edge | undefined
   readonly values: 'intervals' | 'register' | undefined
   readonly minutes: number | undefined
-  /** `from` and `until` are local wall-clock times, in ms (see table/zones.ts). */
+  /** `from` and `until` are local wall-clock times, in ms (see ../zones.ts). */
   readonly from: number | undefined
   readonly until: number | undefined
 }

@@ -1,7 +1,6 @@
 import { MINUTE_MS } from '../../../../base/units.ts'
 import { INTERVALS_MAX } from '../../../../contracts/measuring/model.ts'
-import { badTable, quoted } from '../../../common/table/records.ts'
-import { titleList } from '../../../common/table/table.ts'
+import { badTable, quoted, titleList } from '../../../tables/index.ts'
 import type { ParsedOptions } from './options.ts'
 import { type Edge, firstInstant, intervalMinutesOf, isoTime, type TimedRow } from './timeline.ts'
 

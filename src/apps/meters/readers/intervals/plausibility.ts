@@ -1,6 +1,6 @@
 import { DAY_MS } from '../../../../base/units.ts'
 import { formatDecimal } from '../../../../metrology/formats/frozen/decimal.ts'
-import { badTable } from '../../../common/table/records.ts'
+import { badTable } from '../../../tables/index.ts'
 import { READ_PARTS, type Value } from './energies.ts'
 import { FACTORS, isPower, type Unit } from './units.ts'
 

@@ -1,6 +1,4 @@
-import { readDateInAnyOrder } from '../../../common/table/dates.ts'
-import { HEAD_LINES_MAX, type Row } from '../../../common/table/records.ts'
-import { widthOf } from '../../../common/table/table.ts'
+import { HEAD_LINES_MAX, type Row, readDateInAnyOrder, widthOf } from '../../../tables/index.ts'
 import { says, TIME } from './words.ts'
 
 /**

@@ -1,8 +1,6 @@
 import { memoize } from '../../../../base/memoize.ts'
-import { byReason } from '../../../common/table/dropped.ts'
-import { isBlank } from '../../../common/table/numbers.ts'
-import type { Row } from '../../../common/table/records.ts'
-import { titleList } from '../../../common/table/table.ts'
+import type { Row } from '../../../tables/index.ts'
+import { byReason, isBlank, titleList } from '../../../tables/index.ts'
 import { LABELS, NO, type Status, says, statusIn, YES } from './words.ts'
 
 /** Values that the file flags as not measured, such as estimates. They are still used as written. */

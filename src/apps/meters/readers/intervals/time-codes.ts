@@ -1,4 +1,4 @@
-import { expandCompactDate } from '../../../common/table/dates.ts'
+import { expandCompactDate } from '../../../tables/index.ts'
 import { isoTime } from './timeline.ts'
 
 /** Decodes timestamps that are written as plain numbers. */

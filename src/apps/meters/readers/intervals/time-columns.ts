@@ -1,8 +1,18 @@
 import { DAY_MS } from '../../../../base/units.ts'
-import { type DateOrder, dateOrdersOf, readClock, readDate, readDateInAnyOrder } from '../../../common/table/dates.ts'
-import { badTable, quoted, type Row } from '../../../common/table/records.ts'
-import { columnNamed, plainTitle, type Table } from '../../../common/table/table.ts'
-import { offsetIn } from '../../../common/table/zones.ts'
+import {
+  badTable,
+  columnNamed,
+  type DateOrder,
+  dateOrdersOf,
+  plainTitle,
+  quoted,
+  type Row,
+  readClock,
+  readDate,
+  readDateInAnyOrder,
+  type Table,
+} from '../../../tables/index.ts'
+import { offsetIn } from '../zones.ts'
 import { numberedColumn, numberedTimes } from './numbered-intervals.ts'
 import type { ParsedOptions } from './options.ts'
 import { decodedTime, isCodedTime, isUnixTime } from './time-codes.ts'

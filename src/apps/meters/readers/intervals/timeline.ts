@@ -1,6 +1,6 @@
 import { DAY_MS, MINUTE_MS } from '../../../../base/units.ts'
-import { badTable, quoted, type Row } from '../../../common/table/records.ts'
-import { instantsOf, type Zone } from '../../../common/table/zones.ts'
+import { badTable, quoted, type Row } from '../../../tables/index.ts'
+import { instantsOf, type Zone } from '../zones.ts'
 
 /** Converts the timestamps in a table to consecutive intervals in UTC. */
 
@@ -9,7 +9,7 @@ export type Edge = 'start' | 'end'
 /** A timestamp as written in the table. Without an offset, a time zone is needed to resolve it to an instant. */
 export interface WrittenTime {
   readonly text: string
-  /** The local wall-clock time, in ms (see table/zones.ts). */
+  /** The local wall-clock time, in ms (see ../zones.ts). */
   readonly local: number
   /**
    * Offset from UTC in ms, if it is known: stated in the cell or its title, or taken from the time zone for a time that

@@ -1,5 +1,5 @@
-import { decimalMarkOf, possibleNumbersWith } from '../../../common/table/numbers.ts'
-import type { Row } from '../../../common/table/records.ts'
+import type { Row } from '../../../tables/index.ts'
+import { decimalMarkOf, possibleNumbersWith } from '../../../tables/index.ts'
 import { isAnyTime } from './time-columns.ts'
 import { splitUnit } from './units.ts'
 

@@ -1,4 +1,4 @@
-import { plainTitle } from '../../../common/table/table.ts'
+import { plainTitle } from '../../../tables/index.ts'
 
 /** Keywords used in exports, in the languages of Western, Northern and Central Europe and the Americas. */
 

@@ -6,7 +6,7 @@ import {
 } from '../../../../metrology/formats/frozen/decimal.ts'
 import type { Problem } from '../../../../metrology/formats/frozen/problem.ts'
 import { cleanAmount, withPlaces } from '../../../bills/index.ts'
-import { type DecimalMark, possibleDecimals } from '../../../common/table/numbers.ts'
+import { type DecimalMark, possibleDecimals } from '../../../tables/index.ts'
 import { lostValue } from './damage.ts'
 
 /** Parses the billed energy in a list cell. */

@@ -1,5 +1,5 @@
 import { EtalonError, usage } from '../../../../base/errors.ts'
-import type { PartOptions } from '../../../common/table/records.ts'
+import type { PartOptions } from '../../../tables/index.ts'
 import type { Field } from './fields.ts'
 import { type Fields, type ListFile, openList, requireFields } from './list-file.ts'
 

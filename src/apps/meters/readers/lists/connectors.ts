@@ -1,5 +1,5 @@
 import type { Problem } from '../../../../metrology/formats/frozen/problem.ts'
-import { inFile, quoted } from '../../../common/table/records.ts'
+import { inFile, quoted } from '../../../tables/index.ts'
 import { openList } from './list-file.ts'
 
 /** Finds the meter behind a station's connector, in the list that `etalon meter import --prepare` writes. */

@@ -1,5 +1,5 @@
-import { isBlank, isSpreadsheetError } from '../../../common/table/numbers.ts'
-import { MERGED_NUMBER } from '../../../common/unwrap/merged-cells.ts'
+import { isBlank, isSpreadsheetError } from '../../../tables/index.ts'
+import { MERGED_NUMBER } from '../../../unwrap/index.ts'
 
 /**
  * Detects cells that a spreadsheet or the clipboard has damaged. The original value is lost, so the messages tell the

@@ -1,7 +1,7 @@
 import { usage } from '../../../../base/errors.ts'
 import type { Problem } from '../../../../metrology/formats/frozen/problem.ts'
-import { type DateOrder, readDate } from '../../../common/table/dates.ts'
-import type { Row } from '../../../common/table/records.ts'
+import type { Row } from '../../../tables/index.ts'
+import { type DateOrder, readDate } from '../../../tables/index.ts'
 
 /** Works out how a column of a list writes its dates. */
 

@@ -1,9 +1,20 @@
 import { usage } from '../../../../base/errors.ts'
 import { unmarked } from '../../../../metrology/formats/spreadsheet.ts'
-import { badTable, type PartOptions, quoted, type Row } from '../../../common/table/records.ts'
-import { countsRows, isBareIdTitle, isRowNumberTitle } from '../../../common/table/row-numbers.ts'
-import { type Dropped, plainTitle, titleList, whyNoData, widthOf } from '../../../common/table/table.ts'
-import { TableFile } from '../../../common/table/table-file.ts'
+import {
+  badTable,
+  countsRows,
+  type Dropped,
+  isBareIdTitle,
+  isRowNumberTitle,
+  type PartOptions,
+  plainTitle,
+  quoted,
+  type Row,
+  TableFile,
+  titleList,
+  whyNoData,
+  widthOf,
+} from '../../../tables/index.ts'
 import { hasAllDigits, INVISIBLE, isErrorCell } from './damage.ts'
 import { DateEvidence, type DateNotation, statedNotation } from './date-notation.ts'
 import { type Field, looseTitle, OTHER_TITLES, TIME_FIELDS, TITLES } from './fields.ts'

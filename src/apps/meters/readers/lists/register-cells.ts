@@ -1,7 +1,6 @@
 import { DAY_MS } from '../../../../base/units.ts'
 import { Place } from '../../../../contracts/pki/model.ts'
-import { possibleNumbers } from '../../../common/table/numbers.ts'
-import { plainTitle } from '../../../common/table/table.ts'
+import { plainTitle, possibleNumbers } from '../../../tables/index.ts'
 import { BadRow, bad, type Cells } from './cells.ts'
 import { conversionOf } from './damage.ts'
 import type { Field, TimeField } from './fields.ts'

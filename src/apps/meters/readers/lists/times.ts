@@ -1,8 +1,8 @@
 import { parseTime } from '../../../../base/time-text.ts'
 import { DAY_MS } from '../../../../base/units.ts'
 import { isProblem, type Problem } from '../../../../metrology/formats/frozen/problem.ts'
-import { expandCompactDate, readDate, serialDate } from '../../../common/table/dates.ts'
-import { instantsOf, type Zone } from '../../../common/table/zones.ts'
+import { expandCompactDate, readDate, serialDate } from '../../../tables/index.ts'
+import { instantsOf, type Zone } from '../zones.ts'
 import { type DateNotation, UNKNOWN_NOTATION } from './date-notation.ts'
 
 /** Parses the time in a list cell. */

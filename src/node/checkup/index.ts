@@ -1,0 +1,16 @@
+/** The checks of `etalon doctor`, some of which also run at startup. */
+
+export { blockTimeFindings, confirmedBlockTimeFinding } from './block-time-checkup.ts'
+export { checkMachine, checkStart } from './checkup.ts'
+export { warnOfDeployment } from './deployment-checkup.ts'
+export type { Finding } from './finding.ts'
+export { forwardingFindings } from './forwarding-checkup.ts'
+export { checkFoundingKeys, compareFolder, type KeyComparison, refuseWrongKeys } from './founding-keys.ts'
+export { checkLinks } from './link-checkup.ts'
+export { runningNextKey } from './next-key-checkup.ts'
+export { ownStatus, ownVoters } from './own-api.ts'
+export { peerFinding } from './peer-checkup.ts'
+export { refuseReplicaIds } from './replica-ids.ts'
+export { sandboxFindings, sandboxProblem, sandboxProblemText } from './sandbox-test.ts'
+export { selfTest, slowCurvesText } from './self-test.ts'
+export { unknownPeersText } from './unknown-peers.ts'

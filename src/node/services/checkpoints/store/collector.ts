@@ -1,0 +1,149 @@
+import { evictOldest } from '../../../../base/evict-oldest.ts'
+import type { Clock, Logger } from '../../../../protocol/ports.ts'
+import type { Digest, TimeMs } from '../../../../protocol/types/index.ts'
+import { textOf } from '../../modules.ts'
+import type { ChunkFolder } from './chunk-folder.ts'
+
+/** Interval at which the collector checks whether a checkpoint is no longer needed, in ms. */
+const COLLECT_MS = 5_000
+/**
+ * How long a checkpoint stays on disk after a fetch of it has failed, or after its service has stopped before the
+ * ledger listed its attestation.
+ * @bound ms. Beyond the limit: Its chunks are deleted, unless the ledger lists it.
+ */
+export const LINGER_MS = 600_000
+/** Maximum number of checkpoints that are kept only for `LINGER_MS`. */
+const LINGERING_MAX = 4
+
+export interface CollectorModules {
+  readonly clock: Clock
+  readonly folder: ChunkFolder
+  readonly logger: Logger
+  /** Returns the roots that the ledger lists as stable, or as attested by this replica. */
+  readonly listed: () => readonly Digest[]
+  /** Returns whether the ledger is known to be up to date. */
+  readonly isCurrent: () => boolean
+  /** Returns the names of a checkpoint's chunks, as far as its index is on disk. */
+  readonly namesOf: (root: Digest) => Promise<readonly Digest[]>
+}
+
+/** Protects chunks from deletion. Await it before looking for their files. */
+export type Pin = (names: Iterable<Digest>) => Promise<void>
+
+/**
+ * Deletes the chunks that no checkpoint needs, by mark and sweep.
+ *
+ * Invariants:
+ * - A sweep spares every chunk that was pinned at any time during that sweep.
+ * - At most one sweep runs, and none after `close`.
+ */
+export class Collector {
+  readonly #modules: CollectorModules
+  readonly #holds = new Set<{ readonly root: Digest }>()
+  readonly #lingering = new Map<Digest, TimeMs>()
+  /** The chunks of each running save or fetch. */
+  readonly #pins = new Set<Set<Digest>>()
+  /** The chunks that were pinned during the running sweep. */
+  #spared: Set<Digest> | undefined
+  #removing: Promise<unknown> | undefined
+  #sweeping: Promise<void> | undefined
+  /** The roots that the last sweep kept, or `undefined` if there may be other garbage. */
+  #swept: string | undefined
+  /** A ledger that was restored or removed does not list the newest checkpoints until it has caught up. */
+  #mayCollect = false
+  #cancelTimer: (() => void) | undefined
+  #isClosed = false
+
+  constructor(modules: CollectorModules) {
+    this.#modules = modules
+  }
+
+  /** Collects periodically, until `close`. */
+  start(): void {
+    this.#cancelTimer = this.#modules.clock.after(COLLECT_MS, () => {
+      void this.collect()
+      this.start()
+    })
+  }
+
+  /** Runs a save or a fetch. It must hold its result before it returns. */
+  async pinning<T>(work: (pin: Pin) => Promise<T>): Promise<T> {
+    const pinned = new Set<Digest>()
+    this.#pins.add(pinned)
+    this.#mayCollect = true
+    try {
+      return await work(async (names) => {
+        for (const name of names) {
+          pinned.add(name)
+          this.#spared?.add(name)
+        }
+        await this.#removing
+      })
+    } finally {
+      this.#pins.delete(pinned)
+      this.#swept = undefined
+    }
+  }
+
+  /** Keeps a checkpoint until the returned function is called. */
+  hold(root: Digest): () => void {
+    const hold = { root }
+    this.#holds.add(hold)
+    return () => void this.#holds.delete(hold)
+  }
+
+  /** Keeps a checkpoint for `LINGER_MS`. */
+  linger(root: Digest): void {
+    this.#lingering.delete(root)
+    this.#lingering.set(root, this.#modules.clock.monotonicMs() + LINGER_MS)
+    evictOldest(this.#lingering, LINGERING_MAX)
+  }
+
+  /** Sweeps if there may be garbage, or joins the running sweep. It never rejects. */
+  collect(): Promise<void> {
+    this.#sweeping ??= this.#sweep()
+      .catch((error: unknown) => {
+        this.#swept = undefined
+        this.#modules.logger.warn({ problem: textOf(error) }, 'deleting old checkpoints failed')
+      })
+      .finally(() => {
+        this.#spared = undefined
+        this.#sweeping = undefined
+      })
+    return this.#sweeping
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true
+    this.#cancelTimer?.()
+    await this.#sweeping
+  }
+
+  #roots(): readonly Digest[] {
+    const nowMs = this.#modules.clock.monotonicMs()
+    for (const [root, untilMs] of this.#lingering) if (untilMs <= nowMs) this.#lingering.delete(root)
+    const held = [...this.#holds].map(({ root }) => root)
+    return [...new Set([...this.#modules.listed(), ...held, ...this.#lingering.keys()])].sort()
+  }
+
+  async #sweep(): Promise<void> {
+    const { folder, isCurrent, namesOf } = this.#modules
+    if (this.#isClosed) return
+    this.#mayCollect ||= isCurrent()
+    if (!this.#mayCollect) return
+    const roots = this.#roots()
+    if (roots.join() === this.#swept) return
+    this.#swept = roots.join()
+    const spared = new Set([...this.#pins].flatMap((pinned) => [...pinned]))
+    this.#spared = spared
+    const needed = new Set<Digest>()
+    for (const root of roots) for (const name of await namesOf(root)) needed.add(name)
+    for (const file of await folder.list()) {
+      if (this.#isClosed) return
+      if (spared.has(file.name) || (needed.has(file.name) && !file.isTemporary)) continue
+      const removing = folder.remove(file)
+      this.#removing = removing.catch(() => undefined)
+      await removing
+    }
+  }
+}

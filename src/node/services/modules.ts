@@ -1,0 +1,17 @@
+import type { Logger } from '../../protocol/ports.ts'
+import type { CallModules } from '../embedded/index.ts'
+import type { CheckpointFiles } from './checkpoints/files.ts'
+import type { LogRegistry } from './registry/log-registry.ts'
+import type { ServiceReplies } from './replies/service-replies.ts'
+
+/** What a replicated service uses of its node. */
+export interface ServiceModules extends CallModules {
+  readonly logger: Logger
+  readonly checkpoints: CheckpointFiles
+  readonly replies: ServiceReplies
+  readonly logs: LogRegistry
+}
+
+/** Describes what a program's function threw. */
+export const textOf = (error: unknown): string =>
+  error instanceof Error ? error.message : 'a value that is not an error'

@@ -1,0 +1,71 @@
+import { EtalonError } from '../../base/errors.ts'
+import { badOption } from '../../client/calls/call-options.ts'
+import { isLog } from '../../contracts/engine/is-log.ts'
+import { type CommandLog, codeHashOf } from '../../contracts/index.ts'
+import type { ServiceModules } from './modules.ts'
+import { Service } from './service.ts'
+import type { LogPosition, ReplicatedService, ReplicateOptions } from './types.ts'
+
+const OPTIONS: readonly string[] = ['after', 'apply', 'save', 'load', 'onHalt', 'client', 'key']
+
+/**
+ * Implements `Node.replicate`.
+ * @throws EtalonError `client/bad-arguments`, `client/no-identity`, `replica/stopping`
+ */
+export function replicate<Reply>(
+  modules: ServiceModules,
+  log: CommandLog,
+  options: ReplicateOptions<Reply>,
+): ReplicatedService<Reply> {
+  checkLog(modules, log)
+  if (typeof options?.apply !== 'function')
+    throw badOption('apply', options?.apply, 'a function that returns one reply per command')
+  // A misspelt `after` would apply the whole log again.
+  const unknown = Object.keys(options).find((name) => !OPTIONS.includes(name))
+  if (unknown !== undefined) throw badOption('option', unknown, `only ${OPTIONS.join(', ')}`)
+  for (const name of ['save', 'load', 'onHalt'] as const) {
+    if (options[name] !== undefined && typeof options[name] !== 'function')
+      throw badOption(name, options[name], 'a function')
+  }
+  const checkpointed = modules.runtime.logs.find((it) => it.name === log.name && it.checkpointEvery !== undefined)
+  const missing = (['save', 'load'] as const).find((name) => options[name] === undefined)
+  if (checkpointed !== undefined && missing !== undefined)
+    throw badOption(missing, undefined, `a function, because ${log.name} ${checkpointed.version} has checkpoints`)
+  if (modules.tip.isClosed) throw new EtalonError('replica/stopping', 'the node has stopped')
+  // The functions may be methods of a class.
+  const [apply, save, load] = [options.apply.bind(options), options.save?.bind(options), options.load?.bind(options)]
+  const checkpoints = checkpointed && { save, load }
+  const given = {
+    ...options,
+    apply,
+    save: undefined,
+    load: undefined,
+    ...checkpoints,
+    after: positionOf(options.after),
+  }
+  const service = new Service(modules, log.name, given)
+  return {
+    submit: (command, given) => service.submit(command, given),
+    sync: (given) => service.sync(given),
+    stop: () => service.stop(),
+  }
+}
+
+function checkLog({ context, runtime }: ServiceModules, log: CommandLog): void {
+  if (log?.methods === undefined || log.queries === undefined || !isLog(log))
+    throw badOption('log', log?.name ?? log, 'the result of `defineLog`')
+  const hash = codeHashOf(log, context.suite)
+  if (runtime.versions.some(({ name, code }) => name === log.name && code === hash)) return
+  const remedy = 'Pass the same definition in `contracts`, on every replica.'
+  throw new EtalonError('client/bad-arguments', `this node's contracts do not include the log ${log.name}`, { remedy })
+}
+
+/** Validates and copies the option `after`. */
+function positionOf(after: LogPosition | null | undefined): LogPosition | undefined {
+  if (after === undefined || after === null) return undefined
+  const { height, hash } = after
+  const expected = 'the `height` and `hash` of the last applied block, or omit `after`'
+  if (!Number.isSafeInteger(height) || height < 0) throw badOption('after.height', height, expected)
+  if (typeof hash !== 'string' || !/^[0-9a-f]{64}$/.test(hash)) throw badOption('after.hash', hash, expected)
+  return { height, hash }
+}

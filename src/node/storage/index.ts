@@ -1,0 +1,11 @@
+/** Opens, checks and backs up the data folder. */
+
+export { administratorsOf } from './administrators.ts'
+export { configuredRuntime, openConfiguredLedger, openStoredLedger, withLedgerCopy } from './configured-ledger.ts'
+export { openDivergenceStore } from './divergence-store.ts'
+export { format2GenesisHash } from './format-2-genesis.ts'
+export { genesisBlock, genesisHashOption } from './genesis-block.ts'
+export { backUpLedger } from './ledger-backup.ts'
+export { reserveBytesOf } from './log-reserve-size.ts'
+export { addedVersions, hasContractsOf, missingContractsText, noteContracts, noted } from './missing-contracts.ts'
+export { beginRun, type Run, readRunNote, refuseUnreadable } from './run-note.ts'
