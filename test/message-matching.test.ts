@@ -9,7 +9,7 @@ const ROOT = join(import.meta.dirname, '..')
 const FOLDERS = ['src', 'dashboard/src', 'bench', 'clients/python/src']
 
 /** A bare `message` is usually a protocol message or a meter's record, so only that of an error counts. */
-const TEXT = String.raw`(?:(?:error|cause)\)?\??\.message|\b(?:problem|remedy|advice|detail|stale))\b`
+const TEXT = String.raw`(?:(?:(?:error|cause)\)?\??\.message|\b(?:problem|remedy|advice|detail|stale))\b|errorMessage\(\w+\))`
 const MATCHES = [
   String.raw`${TEXT}\??\.(?:includes|startsWith|endsWith|match|search|indexOf|startswith|endswith)\(`,
   String.raw`\.(?:test|exec|search|match|fullmatch)\((?:\w+\??\.)*${TEXT}\)`,
@@ -49,6 +49,7 @@ const isMatching = (line: string): boolean => MATCHES.some((pattern) => pattern.
 
 it.each([
   "if (error.message.startsWith('no such')) return",
+  "errorMessage(cause).includes('no such')",
   'const isLost = /lost/.test(status.advice)',
   "if (message === 'a submission failed') halt()",
   "receipt?.detail.includes('fuel')",

@@ -1,4 +1,5 @@
 import { EtalonError, usage } from '../base/errors.ts'
+import { errorMessage } from '../base/thrown.ts'
 import { refusalText, timeText } from '../base/time-text.ts'
 import { DAY_MS } from '../base/units.ts'
 import { OutcomeUnknownError } from '../client/calls/outcome-unknown.ts'
@@ -96,7 +97,7 @@ export function errorDocument(error: unknown): {
 } {
   const { code, message, remedy } = knownError(error) ?? {
     code: 'cli/bug',
-    message: error instanceof Error ? error.message : String(error),
+    message: errorMessage(error),
     remedy: 'This is a bug. Report it with the output on standard error.',
   }
   if (!(error instanceof OutcomeUnknownError)) return { code, message, remedy }

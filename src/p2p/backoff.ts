@@ -1,3 +1,4 @@
+import { backoff } from '../base/backoff.ts'
 import type { Clock } from '../protocol/ports.ts'
 import type { TransportLimits } from './limits.ts'
 
@@ -10,7 +11,7 @@ import type { TransportLimits } from './limits.ts'
  * @param random uniform in [0, 1)
  */
 export function backoffMs(limits: TransportLimits, failures: number, random: number): number {
-  const full = Math.min(limits.backoffMsMax, limits.backoffMsMin * 2 ** Math.min(failures, 30))
+  const full = backoff(limits.backoffMsMin, Math.min(failures, 30), limits.backoffMsMax)
   return (full / 2) * (1 + random)
 }
 

@@ -1,5 +1,6 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { EtalonError } from '../base/errors.ts'
+import { errorCode, errorMessage } from '../base/thrown.ts'
 import { MIB } from '../base/units.ts'
 
 /** Reads user-supplied files with a size limit. Callers wrap failures in their own error code. */
@@ -36,8 +37,8 @@ export function readBounded(file: string | number, bytesMax: number): Buffer {
 
 /** Describes a read error in plain words. */
 export function reasonOf(error: unknown): string {
-  const { code, message } = error as NodeJS.ErrnoException
-  return code === undefined ? message : (REASONS[code] ?? code)
+  const code = errorCode(error)
+  return code === undefined ? errorMessage(error) : (REASONS[code] ?? code)
 }
 
 const REASONS: Readonly<Record<string, string>> = {

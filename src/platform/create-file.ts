@@ -1,4 +1,5 @@
 import { rmSync } from 'node:fs'
+import { errorCode } from '../base/thrown.ts'
 import { syncFolderOf } from './files.ts'
 import { OWNER_ONLY, writeNewSynced } from './private-files.ts'
 
@@ -28,6 +29,6 @@ export function syncFolderIfPossible(path: string): void {
   try {
     syncFolderOf(path)
   } catch (error) {
-    if (!CANNOT_SYNC.includes((error as NodeJS.ErrnoException).code ?? '')) throw error
+    if (!CANNOT_SYNC.includes(errorCode(error) ?? '')) throw error
   }
 }

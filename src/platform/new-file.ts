@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import { EtalonError } from '../base/errors.ts'
+import { errorCode } from '../base/thrown.ts'
 import { createFile } from './create-file.ts'
 import { OWNER_ONLY, PUBLIC } from './private-files.ts'
 
@@ -12,7 +13,7 @@ export function writeNewFile(path: string, content: string | Uint8Array, mode = 
   try {
     createFile(path, content, mode)
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'EEXIST') throw exists(path)
+    if (errorCode(error) === 'EEXIST') throw exists(path)
     throw error
   }
 }

@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
+import { errorCode, errorMessage } from '../base/thrown.ts'
 import { OBSERVERS_MAX } from '../contracts/governance/model.ts'
 import { LIMITS } from '../protocol/types/index.ts'
 import { STRATEGIES } from './adversary/strategies.ts'
@@ -82,7 +83,7 @@ function readPlan(file: string): Plan {
   try {
     return JSON.parse(readFileSync(file, 'utf8')) as Plan
   } catch (error) {
-    throw new WrongUsage(`--plan ${file}: ${error instanceof Error ? error.message : String(error)}`)
+    throw new WrongUsage(`--plan ${file}: ${errorMessage(error)}`)
   }
 }
 
@@ -288,10 +289,9 @@ export async function run(args: readonly string[]): Promise<number> {
   try {
     return await command([...args])
   } catch (error) {
-    const isUsage =
-      error instanceof WrongUsage || (error as { code?: string }).code?.startsWith('ERR_PARSE_ARGS') === true
+    const isUsage = error instanceof WrongUsage || errorCode(error)?.startsWith('ERR_PARSE_ARGS') === true
     if (!isUsage) throw error
-    say(`${(error as Error).message}\n\n${USAGE}`)
+    say(`${errorMessage(error)}\n\n${USAGE}`)
     return 2
   }
 }

@@ -1,6 +1,7 @@
 import { isDiskFull } from '../base/disk-full.ts'
 import { EtalonError } from '../base/errors.ts'
 import type { Random } from '../base/random.ts'
+import { errorMessage } from '../base/thrown.ts'
 import type { CoreTimings } from '../consensus/index.ts'
 import { networkIdOf } from '../protocol/codec/genesis.ts'
 import type { LogFields, NewBlock } from '../protocol/ports.ts'
@@ -328,7 +329,7 @@ export class World {
     machine.halt = code
     this.count(`halts.${code}`)
     const text = error instanceof Error ? (error.stack ?? error.message) : String(error)
-    if (mayHalt(machine, code)) this.note(machine.address, 'halt', error instanceof Error ? error.message : text)
+    if (mayHalt(machine, code)) this.note(machine.address, 'halt', errorMessage(error))
     else this.violate('crash', machine.address, text)
     // Treat a disk failure like a power failure, because the last data written may or may not have reached the disk.
     if (machine.disk.failed) this.losePower(machine)

@@ -1,4 +1,5 @@
 import { createHash, createPrivateKey } from 'node:crypto'
+import { errorCode } from '../../base/thrown.ts'
 import type { MethodArgs } from '../../client/index.ts'
 import { type Meter, makeMeter, newKey, proposal } from './meter.ts'
 import type { Stage } from './stage.ts'
@@ -43,7 +44,7 @@ export async function enroll(
       await submit('notified', 'pki', 'setVerification', { instrument, ...since, untilMs })
     } catch (error) {
       // A folder from an earlier release may run a version of pki that has no verification periods.
-      if ((error as { readonly code?: string }).code !== 'runtime/unknown-method') throw error
+      if (errorCode(error) !== 'runtime/unknown-method') throw error
     }
   })
 }

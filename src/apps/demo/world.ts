@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { nativeSuite } from '../../base/crypto/native.ts'
 import { Random } from '../../base/random.ts'
+import { errorMessage } from '../../base/thrown.ts'
 import { CoreClient, type Identity, type VerifiedReceipt } from '../../client/index.ts'
 import { askReplica } from '../../client/transport/ask.ts'
 import type { Entries } from '../../node/api/index.ts'
@@ -167,7 +168,7 @@ export class DemoWorld {
   }
 
   #report(error: unknown): void {
-    if (this.#running) this.#say(`demo: ${error instanceof Error ? error.message : String(error)}`)
+    if (this.#running) this.#say(`demo: ${errorMessage(error)}`)
   }
 
   /** Returns the client of an organization, which prefers the organization's own replica. */

@@ -3,6 +3,7 @@ import { nativeSuite } from '../../base/crypto/native.ts'
 import { EtalonError } from '../../base/errors.ts'
 import { parseExactJson } from '../../base/exact-json.ts'
 import { PROOF_JSON, refuseCostly } from '../../base/file-json.ts'
+import { errorMessage } from '../../base/thrown.ts'
 import { LightClient } from '../../client/index.ts'
 import { BUILT_IN_CONTRACTS, createRuntime } from '../../contracts/index.ts'
 import { clientSignature, foreignVouching, isValidSignature, openBody } from '../../protocol/chain/index.ts'
@@ -65,7 +66,7 @@ async function execution(genesis: Genesis, excerpt: Excerpt): Promise<Finding> {
   const result = await Promise.resolve()
     .then(() => createRuntime({ contracts: BUILT_IN_CONTRACTS, suite: nativeSuite, genesis }))
     .then((runtime) => executeAgain({ sha256, genesis }, runtime, excerpt))
-    .catch((error: unknown) => `this verifier cannot execute the block: ${(error as Error).message}`)
+    .catch((error: unknown) => `this verifier cannot execute the block: ${errorMessage(error)}`)
   if (excerpt.state.isIncomplete) return undecided(last, 'the file lacks a part of the state that execution needs')
   if (typeof result === 'string') return undecided(last, result)
   if (result === undefined)

@@ -1,5 +1,7 @@
 import { setTimeout } from 'node:timers/promises'
+import { nextBackoff } from '../../base/backoff.ts'
 import { EtalonError } from '../../base/errors.ts'
+import { errorMessage } from '../../base/thrown.ts'
 import type { NetworkClock } from '../../client/transport/network-clock.ts'
 import { sleep } from '../../platform/timers.ts'
 import type { TimeMs } from '../../protocol/types/index.ts'
@@ -189,18 +191,18 @@ export class Pipeline implements PipelineStatus {
     signal.addEventListener('abort', () => {
       this.#hasEnded = true
     })
-    let backoff = 1
+    let passes = 1
     while (!signal.aborted) {
       const startMs = performance.now()
       try {
         await this.#pass(signal)
         health.clear('network')
-        backoff = 1
+        passes = 1
       } catch (error) {
         if (!signal.aborted) health.report('network', error)
-        backoff = Math.min(2 * backoff, BACKOFF_PASSES)
+        passes = nextBackoff(passes, BACKOFF_PASSES)
       }
-      const pauseMs = Math.max(0, startMs + backoff * this.#passMs - performance.now())
+      const pauseMs = Math.max(0, startMs + passes * this.#passMs - performance.now())
       await sleep(pauseMs, signal)
     }
   }
@@ -250,7 +252,7 @@ export class Pipeline implements PipelineStatus {
         health.withdraw('not-deleting')
       } catch (error) {
         if (!signal.aborted) {
-          health.warn('not-deleting', `--keep failed and will be retried: ${(error as Error).message}`)
+          health.warn('not-deleting', `--keep failed and will be retried: ${errorMessage(error)}`)
         }
         await sleep(TRIM_BACKOFF_PASSES * this.#passMs, signal)
       }

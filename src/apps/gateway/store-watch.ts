@@ -1,4 +1,5 @@
 import { rmSync, statSync } from 'node:fs'
+import { errorMessage } from '../../base/thrown.ts'
 import { sleep } from '../../platform/timers.ts'
 import { anchoredBy } from './anchoring/anchored.ts'
 import type { CommonModules } from './metrics.ts'
@@ -54,7 +55,7 @@ export class StoreWatch {
         })
         if (pass % RECHECK_PASSES === 0) await this.#recheck()
       } catch (error) {
-        const problem = (error as Error).message
+        const problem = errorMessage(error)
         if (!signal.aborted) this.#modules.logger.warn({ problem }, 'checking the store failed, and will be retried')
       }
       this.report()

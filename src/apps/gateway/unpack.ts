@@ -1,3 +1,4 @@
+import { errorMessage } from '../../base/thrown.ts'
 import { isTooLarge, readContainer } from '../../metrology/formats/containers/container.ts'
 import { messageExcess } from '../../metrology/formats/containers/message-limits.ts'
 import { isUnsignedOcpp } from '../../metrology/formats/containers/text.ts'
@@ -49,7 +50,7 @@ export function unpack(delivery: Delivery): readonly Unpacked[] {
     return records.length > 1 && exceedsLabels(records) ? [{ delivery, read: { problem: LABELS_TOO_LONG } }] : records
   } catch (error) {
     // Catch all errors. Otherwise one bad delivery would block all later ones forever.
-    return [{ delivery, read: { problem: `it cannot be read: ${(error as Error).message}` } }]
+    return [{ delivery, read: { problem: `it cannot be read: ${errorMessage(error)}` } }]
   }
 }
 

@@ -1,3 +1,4 @@
+import { errorMessage } from '../../base/thrown.ts'
 import { askReplica } from '../../client/transport/ask.ts'
 import type { BlockSummary, NodeStatus } from '../../node/api/index.ts'
 import { pollUntil } from '../../platform/timers.ts'
@@ -66,7 +67,7 @@ async function blockHash(
     const answer = await askReplica(url, `/v1/blocks/${height}`, { headers, signal: AbortSignal.timeout(TIMEOUT_MS) })
     return (answer as Partial<BlockSummary>).hash ?? url
   } catch (error) {
-    say(`${url} did not return block ${height}: ${(error as Error).message}`)
+    say(`${url} did not return block ${height}: ${errorMessage(error)}`)
     return url
   }
 }

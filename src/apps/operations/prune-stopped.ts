@@ -3,6 +3,7 @@ import { nativeSuite } from '../../base/crypto/native.ts'
 import { isDamage } from '../../base/damage.ts'
 import { isDiskFull } from '../../base/disk-full.ts'
 import { EtalonError } from '../../base/errors.ts'
+import { errorMessage } from '../../base/thrown.ts'
 import { MIB } from '../../base/units.ts'
 import { bytesToOpen, freeContents, openLedgerCopy, refuseOpenLedger, withoutReserve } from '../../ledger/index.ts'
 import type { NodeConfig } from '../../node/config/index.ts'
@@ -67,7 +68,7 @@ export async function pruneStopped(
   } catch (cause) {
     if (!isDiskFull(cause)) throw cause
     const needed = Math.ceil(bytesToOpen(path) / MIB)
-    throw new EtalonError('replica/disk-full', `the disk is too full to prune: ${(cause as Error).message}`, {
+    throw new EtalonError('replica/disk-full', `the disk is too full to prune: ${errorMessage(cause)}`, {
       remedy: `Free ${needed} MiB, or use a smaller --keep and set TMPDIR to a folder on another disk. Then repeat the command before you start the replica.`,
       cause,
     })

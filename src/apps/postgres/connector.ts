@@ -1,5 +1,6 @@
 import type { ConnectionOptions, TLSSocket } from 'node:tls'
 import pg from 'pg'
+import { errorCode, errorMessage } from '../../base/thrown.ts'
 import { passwordOf, tlsOf } from './credentials.ts'
 import { isPermanent, Refused } from './permanent-errors.ts'
 import type { Host, Settings } from './settings.ts'
@@ -112,7 +113,8 @@ export class Connector {
         throw new Error(`the server is not ${session}`)
       return client
     } catch (error) {
-      const { message, code = '' } = error as NodeJS.ErrnoException
+      const message = errorMessage(error)
+      const code = errorCode(error) ?? ''
       const isOfTls = ssl !== false && ssl.rejectUnauthorized && (connection.stream as TLSSocket).authorizationError
       destroy(client)
       const isRefusal =

@@ -3,6 +3,7 @@ import { isIP } from 'node:net'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { type ConnectionOptions, checkServerIdentity, type PeerCertificate } from 'node:tls'
+import { errorCode } from '../../base/thrown.ts'
 import { remedyIfShared } from '../../platform/private-files.ts'
 import { Refused } from './permanent-errors.ts'
 import { type Host, type Settings, SOCKET_FOLDER } from './settings.ts'
@@ -16,7 +17,7 @@ function read(path: string): string {
   try {
     return readFileSync(path, 'utf8')
   } catch (cause) {
-    const { code } = cause as NodeJS.ErrnoException
+    const code = errorCode(cause)
     throw code === 'EMFILE' || code === 'ENFILE' ? cause : new Refused(`${path} cannot be read (${code})`)
   }
 }

@@ -3,6 +3,7 @@ import { AsnConvert, OctetString } from '@peculiar/asn1-schema'
 import { MessageImprint, PKIStatus, PKIStatusInfo, TimeStampReq } from '@peculiar/asn1-tsp'
 import { AlgorithmIdentifier } from '@peculiar/asn1-x509'
 import { EtalonError, usage } from '../../base/errors.ts'
+import { errorMessage } from '../../base/thrown.ts'
 import { timeText } from '../../base/time-text.ts'
 import { bytesOf, membersOf, parse } from '../x509/index.ts'
 import { HASH_IDS, type HashName } from './age/hash-tree.ts'
@@ -49,7 +50,7 @@ export class Authority {
       return { authority: this.name, timeMs, expiresMs, path: [], token: bytes.toString('base64') }
     } catch (error) {
       if (error instanceof EtalonError && error.code === 'proof/unsupported-algorithm') throw error
-      throw new EtalonError('timestamp/no-stamp', `${this.name} gave no usable time stamp: ${(error as Error).message}`)
+      throw new EtalonError('timestamp/no-stamp', `${this.name} gave no usable time stamp: ${errorMessage(error)}`)
     }
   }
 

@@ -1,3 +1,4 @@
+import { errorMessage } from '../../base/thrown.ts'
 import { fetchOnce } from '../../client/transport/dial.ts'
 import { NotSent } from '../../client/transport/dial-errors.ts'
 
@@ -52,7 +53,7 @@ export async function download(address: string, post?: Post): Promise<Buffer> {
       url = next
     } catch (error) {
       if (redirects === 0) throw error
-      throw new Error(`after a redirect to ${url.origin}${url.pathname}: ${(error as Error).message}`)
+      throw new Error(`after a redirect to ${url.origin}${url.pathname}: ${errorMessage(error)}`)
     }
   }
   throw new Error(`there are more than ${REDIRECTS_MAX} redirects`)

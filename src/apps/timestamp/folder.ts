@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { EtalonError } from '../../base/errors.ts'
 import { newerFormat, refuseNewer } from '../../base/file-formats.ts'
+import { errorMessage } from '../../base/thrown.ts'
 import { lockStore, type StoreLock } from '../../ledger/level/store-lock.ts'
 import { replaceFile } from '../../platform/replace-file.ts'
 import { canonicalText, parseGenesis } from '../../protocol/codec/genesis.ts'
@@ -82,7 +83,7 @@ class NumberedFiles<Content> {
     try {
       return JSON.parse(gunzipSync(readFileSync(this.#pathOf(number))).toString()) as Content
     } catch (error) {
-      throw damaged(`cannot read ${this.#pathOf(number)}: ${(error as Error).message}`)
+      throw damaged(`cannot read ${this.#pathOf(number)}: ${errorMessage(error)}`)
     }
   }
 
@@ -155,7 +156,7 @@ export class StampFolder {
     try {
       return lockStore(join(this.path, 'lock'))
     } catch (cause) {
-      throw new EtalonError('timestamp/locked', `cannot lock ${this.path}: ${(cause as Error).message}`, { cause })
+      throw new EtalonError('timestamp/locked', `cannot lock ${this.path}: ${errorMessage(cause)}`, { cause })
     }
   }
 }
@@ -167,6 +168,6 @@ function genesisIn(manifest: string): Genesis {
     return parseGenesis(JSON.stringify(document.genesis))
   } catch (error) {
     if (error instanceof EtalonError && error.code === 'release/newer') throw error
-    throw damaged(`cannot read ${manifest}: ${(error as Error).message}`)
+    throw damaged(`cannot read ${manifest}: ${errorMessage(error)}`)
   }
 }

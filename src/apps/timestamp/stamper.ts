@@ -1,4 +1,5 @@
 import { setTimeout as pause, setImmediate as yieldToEvents } from 'node:timers/promises'
+import { nextBackoff } from '../../base/backoff.ts'
 import { timeText } from '../../base/time-text.ts'
 import { DAY_MS } from '../../base/units.ts'
 import type { Logger } from '../../protocol/ports.ts'
@@ -203,7 +204,8 @@ export class Stamper {
       })
     })
     this.summary = this.#summarize()
-    const pauseMs = Math.min(2 * (this.#retries.get(task)?.pauseMs ?? RETRY_MS / 2), this.options.everyMs, RETRY_MS_MAX)
+    const lastMs = this.#retries.get(task)?.pauseMs ?? RETRY_MS / 2
+    const pauseMs = nextBackoff(lastMs, Math.min(this.options.everyMs, RETRY_MS_MAX))
     if (this.failures.has(task)) this.#retries.set(task, { pauseMs, atMs: Date.now() + pauseMs })
     else this.#retries.delete(task)
   }

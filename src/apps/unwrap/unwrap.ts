@@ -1,5 +1,6 @@
 import type { ErrorCode } from '../../base/error-catalogue.ts'
 import { EtalonError } from '../../base/errors.ts'
+import { errorCode, errorMessage } from '../../base/thrown.ts'
 import {
   Budget,
   bufferOf,
@@ -99,8 +100,8 @@ export async function unwrap(file: Uint8Array, options: UnwrapOptions): Promise<
   } catch (cause) {
     if (cause instanceof EtalonError) throw cause
     // A missing library does not mean that the file is damaged.
-    if ((cause as NodeJS.ErrnoException).code === 'ERR_MODULE_NOT_FOUND') throw cause
-    const damage = `it is damaged or cut off (${(cause as Error).message.slice(0, 200)})`
+    if (errorCode(cause) === 'ERR_MODULE_NOT_FOUND') throw cause
+    const damage = `it is damaged or cut off (${errorMessage(cause).slice(0, 200)})`
     const { message, remedy } = cause instanceof Refusal ? cause : new Refusal(damage, 'Get the file again.')
     const place = [options.name, ...wrappers.map(({ part }) => part)].join(': ')
     throw new EtalonError(options.code, `${place}: ${message}`, { remedy, cause })

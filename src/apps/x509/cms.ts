@@ -5,6 +5,7 @@ import { Certificate, Time } from '@peculiar/asn1-x509'
 import { fromBER, ObjectIdentifier, OctetString, Sequence } from 'asn1js'
 import { compareBytes } from '../../base/bytes.ts'
 import { EtalonError } from '../../base/errors.ts'
+import { errorMessage } from '../../base/thrown.ts'
 import { DIGESTS, isSignatureOf, signatureSchemeOf } from './algorithms.ts'
 import { contentDigestOf } from './content-digest.ts'
 import { ASN1_DEPTH_MAX, bytesOf, der, membersOf, TAG } from './der.ts'
@@ -51,7 +52,7 @@ export function openContainer(file: Uint8Array): SignedContainer | undefined {
   try {
     return openSigned(isPem ? Buffer.from(body?.[1] ?? '', 'base64') : file)
   } catch (error) {
-    throw new EtalonError('dcc/bad-container', `the signed container cannot be read: ${(error as Error).message}`)
+    throw new EtalonError('dcc/bad-container', `the signed container cannot be read: ${errorMessage(error)}`)
   }
 }
 

@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto'
 import { EtalonError } from '../../base/errors.ts'
 import { fileText } from '../../base/file-text.ts'
+import { errorMessage } from '../../base/thrown.ts'
 import { type Chain, chainFlawOf, findChains, isUnverifiable, missingSupportIn, type Purpose } from './chain.ts'
 import { bundledCertificates } from './cms.ts'
 import type { Profile } from './profile.ts'
@@ -64,7 +65,7 @@ export function readRevocationLists(path: string, file: Uint8Array): readonly Re
     const found = documentsOf(file, 'X509 CRL', 'CRL').map((der) => parseRevocationList(der))
     if (found.length > 0) return found
   } catch (error) {
-    cause = ` that can be read: ${(error as Error).message}`
+    cause = ` that can be read: ${errorMessage(error)}`
   }
   throw new EtalonError('dcc/bad-trust-file', `${path} contains no certificate revocation list${cause}`)
 }

@@ -2,6 +2,7 @@ import { hash } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { endianness } from 'node:os'
+import { errorMessage } from '../thrown.ts'
 import { type BatchHasher, HASH_LENGTH, hashInto } from './hash-parts.ts'
 import { type KernelExports, Sha256Kernel } from './sha256-kernel.ts'
 
@@ -62,7 +63,7 @@ export function loadKernel(): NonNullable<typeof loaded> {
     const lengthMax = usesShaInstructions() ? BREAK_EVEN.withShaInstructions : BREAK_EVEN.without
     loaded = { kernel: new Sha256Kernel(instantiateKernel(), sha256, lengthMax) }
   } catch (error) {
-    loaded = { problem: error instanceof Error ? error.message : String(error) }
+    loaded = { problem: errorMessage(error) }
   }
   return loaded
 }

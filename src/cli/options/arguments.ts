@@ -3,6 +3,7 @@ import { parseExactJson } from '../../base/exact-json.ts'
 import { FILE_JSON } from '../../base/file-json.ts'
 import { fileText } from '../../base/file-text.ts'
 import { jsonExcess, VALUE_DEPTH_MAX } from '../../base/json-limits.ts'
+import { errorMessage } from '../../base/thrown.ts'
 import { FILE_BYTES_MAX, readBinaryFile, readTextFile } from '../../platform/whole-file.ts'
 import { usage } from '../output.ts'
 
@@ -30,7 +31,7 @@ export function parseArguments(json: string, source: string): Readonly<Record<st
   try {
     value = parseExactJson(json)
   } catch (error) {
-    throw badArguments(`${source}: ${error instanceof Error ? error.message : 'not JSON'}`)
+    throw badArguments(`${source}: ${errorMessage(error, 'not JSON')}`)
   }
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as Record<string, unknown>
   throw badArguments(`${source}: expected a JSON object`)

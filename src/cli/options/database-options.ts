@@ -1,4 +1,5 @@
 import { type Settings, settingsOf, tlsWarningOf } from '../../apps/postgres/index.ts'
+import { errorMessage } from '../../base/thrown.ts'
 import { say, usage } from '../output.ts'
 
 /**
@@ -18,6 +19,6 @@ function readUrl(url: string): Settings {
     return settingsOf(url)
   } catch (error) {
     const remedy = 'Use a URL such as postgres://etalon@127.0.0.1:5432/etalon, with special characters percent-encoded.'
-    throw usage((error as Error).message, `${remedy} See docs/reference/postgres.md.`)
+    throw usage(errorMessage(error), `${remedy} See docs/reference/postgres.md.`)
   }
 }

@@ -1,4 +1,5 @@
 import { EtalonError } from '../../base/errors.ts'
+import { errorCode } from '../../base/thrown.ts'
 import { timeText } from '../../base/time-text.ts'
 import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.ts'
 import { isCallRefusal } from '../../protocol/types/call-refusal.ts'
@@ -156,7 +157,7 @@ export class Submissions {
     try {
       return await this.resubmit(transaction, signal)
     } catch (error) {
-      if ((error as EtalonError).code !== EXPIRED) throw error
+      if (errorCode(error) !== EXPIRED) throw error
       const answer = await this.#send(transaction, signal, SETTLE)
       if ('value' in answer) return answer.value
       const refusal = this.#requests.errorOf(answer.attempts)

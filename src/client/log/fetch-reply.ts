@@ -4,6 +4,7 @@ import { hkdf } from '@noble/hashes/hkdf.js'
 import { sha256 } from '@noble/hashes/sha2.js'
 import { fromBase64, fromHex, toBase64, toHex } from '../../base/bytes.ts'
 import { EtalonError } from '../../base/errors.ts'
+import { errorMessage } from '../../base/thrown.ts'
 import { REPLY_KEY_BYTES, REPLY_NONCE, replyKeyInfo } from '../../protocol/codec/encrypted-reply.ts'
 import type { WaitOptions } from '../calls/call-options.ts'
 import { cancellable } from '../calls/time-limit.ts'
@@ -63,7 +64,7 @@ export async function fetchReply(
   )
   if (!('error' in result)) return result
   const { error } = result
-  const reason = error instanceof Error ? error.message : 'the signer failed'
+  const reason = errorMessage(error, 'the signer failed')
   if (isDisagreement(error)) throw noReply(command, `its reply is not confirmed: ${reason}`, failures, error)
   throw noReply(command, `its reply is unavailable: ${reason}`, failures, error)
 }

@@ -6,6 +6,7 @@ import { parseExactJson } from '../../base/exact-json.ts'
 import { newerFormat, refuseNewer } from '../../base/file-formats.ts'
 import { PROOF_JSON, refuseCostly } from '../../base/file-json.ts'
 import { withoutMark } from '../../base/file-text.ts'
+import { errorMessage } from '../../base/thrown.ts'
 import { decodeHeader } from '../../protocol/codec/block.ts'
 import { isSameJson } from '../../protocol/codec/same-json.ts'
 import { readViewLinks, type ViewLinkDocument, viewLinkDocument } from '../../protocol/codec/view-links.ts'
@@ -64,7 +65,7 @@ export function readStateFile(light: LightClient, sha256: CryptoSuite['sha256'],
     return { key, height, value }
   } catch (error) {
     if (error instanceof EtalonError && error.code === 'proof/not-proven') throw error
-    const why = error instanceof UnknownView ? 'the links to its view are missing' : (error as Error).message
+    const why = error instanceof UnknownView ? 'the links to its view are missing' : errorMessage(error)
     throw new EtalonError('proof/not-proven', why, { cause: error })
   }
 }

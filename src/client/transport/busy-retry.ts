@@ -1,3 +1,4 @@
+import { backoff } from '../../base/backoff.ts'
 import { confirmedRefusal, type FailedAttempt } from './attempts.ts'
 import { type ClientClock, machineClock } from './environment.ts'
 
@@ -40,7 +41,7 @@ export function busyMs(attempts: readonly FailedAttempt[], witnesses = Infinity)
  * were refused together would retry together, and leave the replica idle in between.
  */
 export const backoffMs = (retries: number): number =>
-  Math.min(PAUSE_MS_MIN * 2 ** retries, BACKOFF_MS_MAX) * (0.5 + Math.random())
+  backoff(PAUSE_MS_MIN, retries, BACKOFF_MS_MAX) * (0.5 + Math.random())
 
 /** Waits for the time that a replica asked for, within the limits. Resolves to whether the caller may try again. */
 export async function waitToRetry(askedMs: number, limits: RetryLimits = {}): Promise<boolean> {

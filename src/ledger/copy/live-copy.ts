@@ -1,6 +1,7 @@
 import { closeSync, existsSync, fstatSync, openSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { EtalonError } from '../../base/errors.ts'
+import { errorCode } from '../../base/thrown.ts'
 import { createPrivateFolder, writeNewSynced } from '../../platform/private-files.ts'
 import { corrupt } from '../corrupt.ts'
 import { DAMAGE_NOTE, notesIn } from '../damage/notes.ts'
@@ -216,7 +217,7 @@ class DatabaseCopy {
       this.#open.push(descriptor)
       return { name, descriptor, bytes: fstatSync(descriptor).size }
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
+      if (errorCode(error) === 'ENOENT') return undefined
       throw error
     }
   }

@@ -1,6 +1,7 @@
 import { copyFileSync, linkSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { copyFile, rm, truncate, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { errorCode } from '../../base/thrown.ts'
 import { untilSuccess } from '../../base/until-success.ts'
 import type { Database, RowReader } from './database.ts'
 
@@ -124,7 +125,7 @@ function link(from: string, to: string, how: (from: string, to: string) => void 
     how(from, to)
     return true
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return false
+    if (errorCode(error) === 'ENOENT') return false
     if (how === linkSync) return link(from, to, copyFileSync)
     throw error
   }

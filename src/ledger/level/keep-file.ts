@@ -1,4 +1,5 @@
 import { closeSync, constants, copyFileSync, fsyncSync, linkSync, openSync } from 'node:fs'
+import { errorCode } from '../../base/thrown.ts'
 
 /**
  * Gives a file a second name. A hard link reads nothing, so it also keeps what the disk cannot deliver now. Without
@@ -18,4 +19,4 @@ export function linkOrCopy(from: string, to: string): void {
   }
 }
 
-export const isMissing = (error: unknown): boolean => (error as NodeJS.ErrnoException).code === 'ENOENT'
+export const isMissing = (error: unknown): boolean => errorCode(error) === 'ENOENT'

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
+import { errorCode } from '../../base/thrown.ts'
 import { syncFolderOf } from '../../platform/files.ts'
 import { LOG } from './checkpoint.ts'
 import { isMissing, linkOrCopy } from './keep-file.ts'
@@ -81,7 +82,7 @@ export class KeptLogs {
       return readFileSync(join(this.#folder, 'LOG'), 'utf8')
     } catch (error) {
       // Windows may refuse to read a file that LevelDB has open.
-      if (isMissing(error) || (error as NodeJS.ErrnoException).code === 'EBUSY') return ''
+      if (isMissing(error) || errorCode(error) === 'EBUSY') return ''
       throw error
     }
   }

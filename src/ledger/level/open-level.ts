@@ -1,6 +1,7 @@
 import { mkdir, readdir } from 'node:fs/promises'
 import { type DatabaseOptions, Level } from 'level'
 import { isDamage } from '../../base/damage.ts'
+import { errorMessage } from '../../base/thrown.ts'
 import type { Logger } from '../../protocol/ports.ts'
 import { tableLink } from './checkpoint.ts'
 import { markCleanStop, removeCleanStop } from './clean-stop.ts'
@@ -55,7 +56,7 @@ function tryToMark(path: string, logger: Pick<Logger, 'warn'> | undefined): void
   try {
     markCleanStop(path)
   } catch (error) {
-    logger?.warn({ folder: path, problem: (error as Error).message }, 'could not mark the stop as clean')
+    logger?.warn({ folder: path, problem: errorMessage(error) }, 'could not mark the stop as clean')
   }
 }
 

@@ -2,6 +2,7 @@ import type { FastifyInstance } from 'fastify'
 import Type from 'typebox'
 import { utf8 } from '../../base/bytes.ts'
 import { EtalonError } from '../../base/errors.ts'
+import { errorMessage } from '../../base/thrown.ts'
 import { refusePersonalData } from '../../metrology/formats/personal-data.ts'
 import { validityMs } from '../../protocol/codec/genesis.ts'
 import { IDEMPOTENCY_KEY_MAX, keyedNonce, NONCE_BYTES, withSortedKeys } from '../../protocol/codec/idempotency.ts'
@@ -58,7 +59,7 @@ function textOf(args: unknown): string {
   try {
     return argumentsText(args)
   } catch (error) {
-    throw new ProblemError('api/invalid-request', (error as Error).message)
+    throw new ProblemError('api/invalid-request', errorMessage(error))
   }
 }
 

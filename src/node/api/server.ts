@@ -4,6 +4,7 @@ import { damageText, isDamage } from '../../base/damage.ts'
 import { EtalonError } from '../../base/errors.ts'
 import { parseExactJson } from '../../base/exact-json.ts'
 import { type JsonLimits, jsonExcess, SHORT_JSON_LENGTH_MAX } from '../../base/json-limits.ts'
+import { errorCode, errorMessage } from '../../base/thrown.ts'
 import { registerAccess } from './access.ts'
 import { boundBodies, boundConnections, boundForwarded } from './bounds.ts'
 import { channelServer } from './channel.ts'
@@ -84,7 +85,7 @@ export async function createApi(options: ApiOptions, modules: ApiModules): Promi
     try {
       done(null, parseExactJson(body as string))
     } catch (error) {
-      done(new ProblemError('api/invalid-request', `the body is not JSON: ${(error as Error).message}`))
+      done(new ProblemError('api/invalid-request', `the body is not JSON: ${errorMessage(error)}`))
     }
   })
   app.setErrorHandler((error: FastifyError, request, reply) =>
@@ -160,7 +161,7 @@ function excessOf({ headers, routeOptions }: FastifyRequest): string {
 }
 
 function listenError(error: unknown, { host, port }: ApiOptions): unknown {
-  const { code } = error as NodeJS.ErrnoException
+  const code = errorCode(error)
   if (code === 'EADDRINUSE') {
     return new EtalonError('api/port-in-use', `port ${port} of ${host} is in use`, { cause: error })
   }

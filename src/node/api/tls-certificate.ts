@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { createSecureContext, type SecureContextOptions } from 'node:tls'
 import { EtalonError } from '../../base/errors.ts'
+import { errorMessage } from '../../base/thrown.ts'
 
 /** Paths of the PEM files for TLS. */
 export interface TlsFiles {
@@ -76,7 +77,7 @@ export class TlsCertificate {
       createSecureContext(loaded)
       return loaded
     } catch (cause) {
-      const message = `cannot use ${files.certificate} with ${files.key}: ${(cause as Error).message}`
+      const message = `cannot use ${files.certificate} with ${files.key}: ${errorMessage(cause)}`
       throw new EtalonError('api/bad-certificate', message, { cause })
     }
   }

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { compiledFile } from '../../base/compiled-file.ts'
+import { errorMessage } from '../../base/thrown.ts'
 import { type BuildIdentity, buildText, readBuildIdentity } from '../../platform/build-identity.ts'
 import {
   buildHashOf,
@@ -30,7 +31,7 @@ export function buildFinding(root = fileURLToPath(compiledFile('..'))): Finding 
   try {
     return compared(root, build)
   } catch (error) {
-    return { what, isGood: false, text: `the program files cannot be read: ${(error as Error).message}`, remedy }
+    return { what, isGood: false, text: `the program files cannot be read: ${errorMessage(error)}`, remedy }
   }
 }
 

@@ -1,3 +1,4 @@
+import { errorMessage } from '../../base/thrown.ts'
 import { Memory } from '../../contracts/sandbox/memory.ts'
 import { machineOfCalls } from '../../contracts/sandbox/sandbox.ts'
 import type { Finding } from './finding.ts'
@@ -32,7 +33,7 @@ export function sandboxProblem(): string | undefined {
     hasPassed = true
     return undefined
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error)
+    const message = errorMessage(error)
     return error instanceof RangeError && message.startsWith('WebAssembly.Memory') ? MEMORY_PROBLEM : message
   }
 }

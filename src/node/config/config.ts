@@ -9,6 +9,7 @@ import { type ErrorOptions, EtalonError } from '../../base/errors.ts'
 import { newerFormat, refuseNewer, unknownFieldOptions } from '../../base/file-formats.ts'
 import { parseFileJson } from '../../base/file-json.ts'
 import { fileText } from '../../base/file-text.ts'
+import { errorMessage } from '../../base/thrown.ts'
 import { parseTime } from '../../base/time-text.ts'
 import { httpPathProblem, PEER_ADDRESS, parsePeerAddress, webSocketAddress } from '../../net/peer-address.ts'
 import { readBounded, reasonOf, SETUP_FILE_BYTES_MAX } from '../../platform/bounded-file.ts'
@@ -361,6 +362,6 @@ function readJson(path: string): unknown {
     return parseFileJson(readText(path, existsSync(inside) ? `Use ${inside}.` : undefined))
   } catch (error) {
     if (error instanceof EtalonError) throw error
-    throw fail(path, `not JSON: ${(error as Error).message}`)
+    throw fail(path, `not JSON: ${errorMessage(error)}`)
   }
 }

@@ -6,6 +6,7 @@ import { AssertionFailed } from '../../base/assert.ts'
 import { nativeSuite } from '../../base/crypto/native.ts'
 import { EtalonError } from '../../base/errors.ts'
 import { withoutMark } from '../../base/file-text.ts'
+import { errorMessage } from '../../base/thrown.ts'
 import { isCodeFile } from '../../contracts/code/code-file.ts'
 import { CODE_HASHES } from '../../contracts/code-hashes.ts'
 import { compareVersions } from '../../contracts/engine/next-version.ts'
@@ -44,7 +45,7 @@ export async function importModule(path: string): Promise<Readonly<Record<string
   try {
     return (await import(pathToFileURL(path).href)) as Readonly<Record<string, unknown>>
   } catch (error) {
-    throw unusable(path, `cannot be loaded: ${error instanceof Error ? error.message : String(error)}`, error)
+    throw unusable(path, `cannot be loaded: ${errorMessage(error)}`, error)
   }
 }
 

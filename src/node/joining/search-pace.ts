@@ -1,3 +1,4 @@
+import { nextBackoff } from '../../base/backoff.ts'
 import { memoize } from '../../base/memoize.ts'
 import { TokenBucket } from '../../base/token-bucket.ts'
 import type { ReplicaId } from '../../protocol/types/index.ts'
@@ -59,7 +60,7 @@ export class SearchPace {
     this.#last = situation
     const pauseMsMax = situation.isCutOff ? CUT_OFF_PAUSE_MS_MAX : PAUSE_MS_MAX
     if (!hasChanged && nowMs - this.#searchedMs < Math.min(this.#pauseMs, pauseMsMax)) return false
-    this.#pauseMs = hasChanged ? PAUSE_MS_MIN : Math.min(2 * this.#pauseMs, pauseMsMax)
+    this.#pauseMs = hasChanged ? PAUSE_MS_MIN : nextBackoff(this.#pauseMs, pauseMsMax)
     this.#searchedMs = nowMs
     return true
   }

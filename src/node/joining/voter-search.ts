@@ -1,3 +1,4 @@
+import { errorMessage } from '../../base/thrown.ts'
 import { hasCause } from '../../client/transport/dial-errors.ts'
 import { webSocketAddress } from '../../net/peer-address.ts'
 import type { Libp2pTransport } from '../../p2p/libp2p-transport.ts'
@@ -259,7 +260,7 @@ export class VoterSearch {
 
 function reasonOf(error: unknown, source: ViewSource | undefined): string {
   if (error instanceof BadAnswer || error instanceof DialError) return error.message
-  if (hasCause(error)) return (error as Error).message
+  if (hasCause(error)) return errorMessage(error)
   if (source === undefined || source.peerId === '') return 'no answer'
   if ((error as Error).name === 'UnsupportedProtocolError') return 'it runs another network'
   return 'it closed the connection, probably because no vote has admitted this replica'

@@ -7,6 +7,7 @@ import { EtalonError } from '../../base/errors.ts'
 import { newerFormat, newerText, refuseNewer } from '../../base/file-formats.ts'
 import { parseFileJson } from '../../base/file-json.ts'
 import { fileText } from '../../base/file-text.ts'
+import { errorCode } from '../../base/thrown.ts'
 import { readBounded, reasonOf, SETUP_FILE_BYTES_MAX } from '../../platform/bounded-file.ts'
 import { createFile } from '../../platform/create-file.ts'
 import { OWNER_ONLY, remedyIfShared } from '../../platform/private-files.ts'
@@ -107,7 +108,7 @@ export function writeSecretText(path: string, text: string): void {
   try {
     createFile(path, text, OWNER_ONLY)
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
+    if (errorCode(error) !== 'EEXIST') throw error
     throw new EtalonError('keys/exists', `${path} already exists`, { cause: error })
   }
 }

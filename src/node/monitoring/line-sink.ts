@@ -1,3 +1,5 @@
+import { errorCode } from '../../base/thrown.ts'
+
 /**
  * Maximum total size of the log lines buffered for a slow reader.
  * @limit bytes. Beyond the limit: The oldest are dropped and counted.
@@ -79,7 +81,7 @@ export class LineSink {
         this.#retry = undefined
         this.#drain()
       }, LOG_RETRY_MS).unref()
-      if ((error as NodeJS.ErrnoException).code === 'EAGAIN') return 'slow'
+      if (errorCode(error) === 'EAGAIN') return 'slow'
       this.#drop(this.#begun)
       this.#begun = undefined
       while (this.#backlog.length > 0) this.#drop(this.#shift())

@@ -1,3 +1,4 @@
+import { errorMessage } from '../../base/thrown.ts'
 import type { Logger } from '../../protocol/ports.ts'
 import type { CallModules } from '../embedded/index.ts'
 import type { CheckpointFiles } from './checkpoints/files.ts'
@@ -13,5 +14,4 @@ export interface ServiceModules extends CallModules {
 }
 
 /** Describes what a program's function threw. */
-export const textOf = (error: unknown): string =>
-  error instanceof Error ? error.message : 'a value that is not an error'
+export const textOf = (error: unknown): string => errorMessage(error, 'a value that is not an error')

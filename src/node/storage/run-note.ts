@@ -1,6 +1,7 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { EtalonError } from '../../base/errors.ts'
+import { errorCode } from '../../base/thrown.ts'
 import { checkTables, type TableCheck } from '../../ledger/index.ts'
 import type { Logger } from '../../protocol/ports.ts'
 
@@ -41,7 +42,7 @@ export function readRunNote(data: string): RunNote | undefined {
   try {
     return { ...(JSON.parse(readFileSync(pathOf(data), 'utf8')) as RunNote) }
   } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'ENOENT' ? undefined : {}
+    return errorCode(error) === 'ENOENT' ? undefined : {}
   }
 }
 

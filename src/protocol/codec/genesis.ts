@@ -8,6 +8,7 @@ import { FILE_JSON } from '../../base/file-json.ts'
 import { withoutMark } from '../../base/file-text.ts'
 import { jsonExcess } from '../../base/json-limits.ts'
 import { dictionary, type Findings, integer, list, oneOf, optional, record, text } from '../../base/shape.ts'
+import { errorMessage } from '../../base/thrown.ts'
 import {
   type BlockHeader,
   CONTRACT_NAME,
@@ -122,7 +123,7 @@ export function parseGenesis(json: string): Genesis {
   try {
     document = parseExactJson(withoutMark(json))
   } catch (error) {
-    throw fail(`the genesis file is not JSON: ${(error as Error).message}`)
+    throw fail(`the genesis file is not JSON: ${errorMessage(error)}`)
   }
   refuseNewer(newerFormat(document, 'the genesis file'))
   const found: Findings = {}

@@ -1,11 +1,12 @@
 import { EtalonError } from '../../base/errors.ts'
+import { errorMessage } from '../../base/thrown.ts'
 import type { ChangedExecution, HeaderConflict } from '../../consensus/index.ts'
 import type { Digest } from '../../protocol/types/index.ts'
 
 /** Describes an error with its remedy, if it has one. */
 export function problemText(error: unknown): string {
   if (error instanceof EtalonError) return `${error.code}: ${error.message} ${error.remedy}`
-  return error instanceof Error ? error.message : String(error)
+  return errorMessage(error)
 }
 
 /** Returns the error for replicas that computed different blocks from the same transactions (rule N8). */

@@ -1,3 +1,4 @@
+import { nextBackoff } from '../../base/backoff.ts'
 import { evictOldest } from '../../base/evict-oldest.ts'
 import type { Clock } from '../../protocol/ports.ts'
 import type { Digest } from '../../protocol/types/index.ts'
@@ -66,7 +67,7 @@ export class Admission {
     const passedMs = nowMs - this.#sinceMs
     if (passedMs < THROUGHPUT_PERIOD_MS_MIN) return
     this.#speed = (this.#speed + Math.max(this.#finished, this.#equalShare) / passedMs) / 2
-    if (this.#refused > this.#finished / 2) this.#retryMs = Math.min(this.#retryMs * 2, RETRY_AFTER_MS_MAX)
+    if (this.#refused > this.#finished / 2) this.#retryMs = nextBackoff(this.#retryMs, RETRY_AFTER_MS_MAX)
     else if (this.#refused < this.#finished / 8) this.#retryMs = Math.max(this.#retryMs / 2, RETRY_AFTER_MS)
     if (this.#refused === 0) this.#returning.clear()
     this.#sinceMs = nowMs

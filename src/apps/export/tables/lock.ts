@@ -1,5 +1,6 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { EtalonError } from '../../../base/errors.ts'
+import { errorCode } from '../../../base/thrown.ts'
 
 /**
  * Creates a lock file containing this process's id, so that a scheduled export cannot start while the previous one is
@@ -13,7 +14,7 @@ export function lock(path: string): () => void {
   try {
     create()
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
+    if (errorCode(error) !== 'EEXIST') throw error
     const pid = Number(readFileSync(path, 'utf8'))
     // In a container, every run may get the same process id, so a lock with our own id is stale.
     if (pid !== process.pid && isRunning(pid)) throw new EtalonError('export/busy', `process ${pid} holds ${path}`)
@@ -27,6 +28,6 @@ function isRunning(pid: number): boolean {
   try {
     return pid > 0 && process.kill(pid, 0)
   } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EPERM'
+    return errorCode(error) === 'EPERM'
   }
 }

@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { errorMessage } from '../../../base/thrown.ts'
 import { OWNER_ONLY } from '../../../platform/private-files.ts'
 import { replaceFile } from '../../../platform/replace-file.ts'
 import type { Height } from '../../../protocol/types/index.ts'
@@ -52,7 +53,7 @@ export class Parts {
     try {
       return (await (this.#format === 'csv' ? readCsv : readParquet)(readFileSync(path))) as readonly T[]
     } catch (error) {
-      throw cannotContinue(`cannot read ${path}: ${(error as Error).message}`)
+      throw cannotContinue(`cannot read ${path}: ${errorMessage(error)}`)
     }
   }
 

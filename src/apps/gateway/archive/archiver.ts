@@ -1,4 +1,5 @@
 import { EtalonError } from '../../../base/errors.ts'
+import { errorMessage } from '../../../base/thrown.ts'
 import { AccessQueue } from '../../../ledger/level/access-queue.ts'
 import { sleep } from '../../../platform/timers.ts'
 import type { TimeMs } from '../../../protocol/types/index.ts'
@@ -145,7 +146,7 @@ export class Archiver {
         logger.info({}, 'indexed the closings of an earlier release')
         return
       } catch (error) {
-        if (!signal.aborted) logger.warn({ problem: (error as Error).message }, 'indexing failed, and will be retried')
+        if (!signal.aborted) logger.warn({ problem: errorMessage(error) }, 'indexing failed, and will be retried')
         await sleep(CHECK_PASSES * passMs, signal)
       }
     }
@@ -164,7 +165,7 @@ export class Archiver {
       if (this.#signal.aborted) return
       health.warn(
         'not-purged',
-        `erased records may still be in the files, and their removal will be retried: ${(error as Error).message}`,
+        `erased records may still be in the files, and their removal will be retried: ${errorMessage(error)}`,
       )
     }
   }

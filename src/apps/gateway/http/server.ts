@@ -1,6 +1,7 @@
 import fastify, { type FastifyError, type FastifyInstance, type FastifyReply } from 'fastify'
 import type { ErrorCode } from '../../../base/error-catalogue.ts'
 import { EtalonError } from '../../../base/errors.ts'
+import { errorCode } from '../../../base/thrown.ts'
 import type { Problem } from '../../../node/api/index.ts'
 import {
   boundBodies,
@@ -71,7 +72,7 @@ export async function listen(app: FastifyInstance, { host, port, tls }: HttpOpti
   try {
     return (await app.listen({ host, port })).replace(/^https?/, tls === undefined ? 'http' : 'https')
   } catch (cause) {
-    if ((cause as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw cause
+    if (errorCode(cause) !== 'EADDRINUSE') throw cause
     const remedy = 'Stop that process, or choose another port with --port.'
     throw new EtalonError('api/port-in-use', `port ${port} on ${host} is in use`, { cause, remedy })
   }

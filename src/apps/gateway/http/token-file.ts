@@ -2,6 +2,7 @@ import { hash } from 'node:crypto'
 import { stat } from 'node:fs/promises'
 import { EtalonError } from '../../../base/errors.ts'
 import { fileText } from '../../../base/file-text.ts'
+import { errorCode } from '../../../base/thrown.ts'
 import { BEARER_TOKEN, readSecretText } from '../../../node/keys/index.ts'
 import { readBounded, SETUP_FILE_BYTES_MAX } from '../../../platform/bounded-file.ts'
 import { sleep } from '../../../platform/timers.ts'
@@ -90,7 +91,7 @@ export class TokenFile {
       const listed = new Set(linesOf(fileText(readBounded(this.path, SETUP_FILE_BYTES_MAX))).map(digestOf))
       this.#digests = new Set([...this.#digests].filter((digest) => listed.has(digest)))
     } catch (error) {
-      if (!PASSING_ERRORS.includes((error as NodeJS.ErrnoException).code ?? '')) this.#digests = new Set()
+      if (!PASSING_ERRORS.includes(errorCode(error) ?? '')) this.#digests = new Set()
     }
   }
 

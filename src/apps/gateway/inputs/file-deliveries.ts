@@ -1,6 +1,7 @@
 import { createReadStream } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { buffer } from 'node:stream/consumers'
+import { errorMessage } from '../../../base/thrown.ts'
 import { recordFileText, textUnlessBinary, wrapperOf } from '../../../metrology/formats/containers/file-text.ts'
 import { isUnsignedOcpp } from '../../../metrology/formats/containers/text.ts'
 import { isProblem } from '../../../metrology/formats/frozen/problem.ts'
@@ -57,6 +58,6 @@ function* inPieces(text: string, source: string, size: number): Generator<Delive
     else if (isEmpty) yield unreadable(source, `it has ${size} bytes, and no record was found in them`)
   } catch (error) {
     // Report the error as a delivery, because throwing would make every scan read the file again.
-    yield unreadable(source, `it cannot be read: ${(error as Error).message}`)
+    yield unreadable(source, `it cannot be read: ${errorMessage(error)}`)
   }
 }

@@ -3,6 +3,7 @@ import { rmSync, writeFileSync } from 'node:fs'
 import { opendir } from 'node:fs/promises'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
+import { errorCode } from '../../../base/thrown.ts'
 
 /**
  * Finds out what a gateway was reading when its process died. While it reads, an empty hidden file names the input, the
@@ -26,7 +27,7 @@ function isRunning(pid: number): boolean {
   try {
     return process.kill(pid, 0)
   } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EPERM'
+    return errorCode(error) === 'EPERM'
   }
 }
 

@@ -1,4 +1,5 @@
 import { setTimeout } from 'node:timers/promises'
+import { errorMessage } from '../../../base/thrown.ts'
 import { sleep } from '../../../platform/timers.ts'
 import type { ClientId } from './client-id.ts'
 import type { InputModules } from './input.ts'
@@ -192,7 +193,7 @@ export class Session {
       await this.#client.unsubscribeAsync(filter)
       this.#modules.logger.info({ filters: filter }, 'removed the subscriptions of an earlier run')
     } catch (error) {
-      this.#refused.set(filter, (error as Error).message)
+      this.#refused.set(filter, errorMessage(error))
     }
     signal.throwIfAborted()
     for (const equivalent of this.#options.topics.equivalentsOf(filter)) missing.add(equivalent)

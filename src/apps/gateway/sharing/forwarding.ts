@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import { EtalonError } from '../../../base/errors.ts'
+import { errorMessage } from '../../../base/thrown.ts'
 import { sleep } from '../../../platform/timers.ts'
 import type { AskLeader, Leader } from '../leader.ts'
 import type { CommonModules } from '../metrics.ts'
@@ -97,7 +98,7 @@ async function answerTo(
     return { value: await Reflect.apply(leader.ask, leader, [duty, ...args]) }
   } catch (error) {
     return {
-      error: { code: error instanceof EtalonError ? error.code : 'api/internal', detail: (error as Error).message },
+      error: { code: error instanceof EtalonError ? error.code : 'api/internal', detail: errorMessage(error) },
     }
   }
 }

@@ -1,5 +1,6 @@
 import type { Level } from 'level'
 import { EtalonError } from '../../../base/errors.ts'
+import { errorMessage } from '../../../base/thrown.ts'
 import { AccessQueue } from '../../../ledger/level/access-queue.ts'
 import { type Counts, initialCounts } from './counts.ts'
 import type { Engine, Transaction, Written } from './engine.ts'
@@ -73,7 +74,7 @@ export class LevelEngine implements Engine, Transaction {
       }
       await batch.put(KEYS.counts, JSON.stringify(counts)).write({ sync: true })
     } catch (cause) {
-      const message = `cannot write to ${this.#level.location}: ${(cause as Error).message}`
+      const message = `cannot write to ${this.#level.location}: ${errorMessage(cause)}`
       const error = new EtalonError('gateway/store-failed', message, { cause })
       this.#fail(error)
       throw error

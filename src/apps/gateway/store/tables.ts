@@ -1,4 +1,5 @@
 import { EtalonError } from '../../../base/errors.ts'
+import { errorMessage } from '../../../base/thrown.ts'
 import { type Table, tablesOf } from '../../../ledger/tables/table-list.ts'
 import { findDamage } from '../../../ledger/tables/table-loss.ts'
 import type { Store } from './store.ts'
@@ -31,7 +32,7 @@ export class TableCheck {
         if (damage.isUnreadable) throw new Error(`${table.name}: ${damage.why}`)
       }
     } catch (cause) {
-      const message = `cannot read the store in ${this.#folder}: ${(cause as Error).message}`
+      const message = `cannot read the store in ${this.#folder}: ${errorMessage(cause)}`
       throw new EtalonError('gateway/store-failed', message, { cause })
     }
   }

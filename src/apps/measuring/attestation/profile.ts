@@ -1,3 +1,4 @@
+import { errorMessage } from '../../../base/thrown.ts'
 import { checkFeatures, type FeatureOptions } from './features.ts'
 import { eachSection, type Reader, SECTION } from './wasm-reader.ts'
 
@@ -9,7 +10,7 @@ export function profileProblem(file: Uint8Array, options?: FeatureOptions): stri
     checkFeatures(file, options)
     return undefined
   } catch (error) {
-    return (error as Error).message
+    return errorMessage(error)
   }
 }
 

@@ -1,5 +1,6 @@
 import { fromUtf8, utf8 } from '../../../base/bytes.ts'
 import { withoutMark } from '../../../base/file-text.ts'
+import { errorMessage } from '../../../base/thrown.ts'
 import { ContractMistake } from '../../../contracts/engine/mistakes.ts'
 import { explain } from '../../../contracts/engine/schema.ts'
 import type { Profile, ProgramKind } from '../../../contracts/measuring/model.ts'
@@ -69,7 +70,7 @@ export function loadProgram(kind: ProgramKind, file: Uint8Array, profile?: Profi
   try {
     return kind === 'wasi' ? loadCommand(file, profile) : loadAlgorithm(file, profile)
   } catch (error) {
-    return () => ({ failed: `it cannot be loaded: ${(error as Error).message}` })
+    return () => ({ failed: `it cannot be loaded: ${errorMessage(error)}` })
   }
 }
 

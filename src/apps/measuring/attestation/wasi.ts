@@ -1,4 +1,5 @@
 import { concatBytes, utf8 } from '../../../base/bytes.ts'
+import { errorMessage } from '../../../base/thrown.ts'
 import { KIB } from '../../../base/units.ts'
 
 /**
@@ -124,8 +125,7 @@ export function runCommand(module: WebAssembly.Module, command: Command): Ended 
     start()
     return { status: 0, ...streams() }
   } catch (error) {
-    if (!(error instanceof Exit))
-      return { fault: error instanceof Error ? error.message : 'it threw an exception', error, ...streams() }
+    if (!(error instanceof Exit)) return { fault: errorMessage(error, 'it threw an exception'), error, ...streams() }
     const hasPanicked = command.hasProfile && error.status === GO_PANIC.status && host.hasReportedPanic
     return { ...(hasPanicked ? { fault: 'it panicked' } : { status: error.status }), ...streams() }
   }

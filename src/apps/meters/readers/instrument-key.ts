@@ -3,6 +3,7 @@ import { createPrivateKey, createPublicKey, type KeyObject, sign } from 'node:cr
 import { toBase64 } from '../../../base/bytes.ts'
 import { EtalonError } from '../../../base/errors.ts'
 import { newerText, refuseNewer } from '../../../base/file-formats.ts'
+import { errorMessage } from '../../../base/thrown.ts'
 import { recordFileText } from '../../../metrology/formats/containers/file-text.ts'
 import { KEY_TEXT_LENGTH_MAX, parseKeyText } from '../../../metrology/formats/containers/key-text.ts'
 import { isProblem, type Problem } from '../../../metrology/formats/frozen/problem.ts'
@@ -39,7 +40,7 @@ function privateKeyOf(path: string, pem: string): KeyObject {
   try {
     return createPrivateKey(pem)
   } catch (error) {
-    throw invalid(path, `not a private key in PEM (${(error as Error).message})`)
+    throw invalid(path, `not a private key in PEM (${errorMessage(error)})`)
   }
 }
 

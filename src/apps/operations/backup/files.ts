@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import { readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { EtalonError } from '../../../base/errors.ts'
+import { errorCode } from '../../../base/thrown.ts'
 import { portablePath } from '../../../platform/files.ts'
 import { createPrivateFolder, writeNewSynced } from '../../../platform/private-files.ts'
 import { readBinaryFile } from '../../../platform/whole-file.ts'
@@ -79,7 +80,7 @@ export function wrongFiles(
       const { bytes, sha256 } = describeFile(folder, path)
       return listed.bytes === bytes && listed.sha256 === sha256
     } catch (error) {
-      if (((error as Error).cause as NodeJS.ErrnoException | undefined)?.code === 'EIO') return false
+      if (errorCode((error as Error).cause) === 'EIO') return false
       throw error
     }
   }

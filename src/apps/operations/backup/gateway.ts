@@ -2,6 +2,7 @@ import { existsSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node
 import { join } from 'node:path'
 import { EtalonError } from '../../../base/errors.ts'
 import { parseJson } from '../../../base/file-json.ts'
+import { errorMessage } from '../../../base/thrown.ts'
 import { createPrivateFolder } from '../../../platform/private-files.ts'
 import { readTextFile } from '../../../platform/whole-file.ts'
 import type { Address } from '../../gateway/index.ts'
@@ -49,7 +50,7 @@ export async function checkCopy(from: Address | string, { store, tables }: DataF
     else if (!existsSync(join(from, BACKUP.manifest))) writeFileSync(join(from, DAMAGE_NOTE), '')
     return damage
   } catch (error) {
-    return `${damage}. The gateway could not be told: ${(error as Error).message}`
+    return `${damage}. The gateway could not be told: ${errorMessage(error)}`
   }
 }
 

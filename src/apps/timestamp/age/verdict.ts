@@ -1,4 +1,5 @@
 import { EtalonError } from '../../../base/errors.ts'
+import { errorMessage } from '../../../base/thrown.ts'
 import { timeText } from '../../../base/time-text.ts'
 import type { Digest, Genesis, Height } from '../../../protocol/types/index.ts'
 import { UNSTAMPED, unconfirmedKeys } from '../../verdicts/index.ts'
@@ -155,7 +156,7 @@ function readRecords({ genesis, files, trust, trustFileKey }: AgeQuestion): {
       } else stamped.set(height, [...(stamped.get(height) ?? []), { hash, age }])
     } catch (error) {
       if (error instanceof EtalonError) throw error
-      faults.push(`${name}: ${(error as Error).message}`)
+      faults.push(`${name}: ${errorMessage(error)}`)
     }
   }
   return { stamped, unverified, faults, signers: [...signers] }

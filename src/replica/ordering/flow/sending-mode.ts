@@ -1,4 +1,5 @@
 import { assert } from '../../../base/assert.ts'
+import { nextBackoff } from '../../../base/backoff.ts'
 import type { SendingMode } from '../../common/status-types.ts'
 import {
   BASELINE_MS,
@@ -77,7 +78,7 @@ export class ModeChoice {
   fail(reason: string, nowMs: number): void {
     if (nowMs - this.#spreadSinceMs >= LINE_VALID_MS) this.#pauseMs = SPREADING_PAUSE_MS
     this.#retryMs = nowMs + this.#pauseMs
-    this.#pauseMs = Math.min(2 * this.#pauseMs, SPREADING_PAUSE_MS_MAX)
+    this.#pauseMs = nextBackoff(this.#pauseMs, SPREADING_PAUSE_MS_MAX)
     this.#endSpreading(reason, nowMs)
   }
 

@@ -1,3 +1,4 @@
+import { nextBackoff } from '../../../base/backoff.ts'
 import { EtalonError } from '../../../base/errors.ts'
 import { MIB } from '../../../base/units.ts'
 import type { CheckpointReply } from '../../../protocol/codec/checkpoint-frames.ts'
@@ -139,7 +140,7 @@ export class CheckpointDownload {
       return `none of the ${peers.length} connected voters has the missing chunks of the checkpoint ${root}`
     if (stalledMs < this.#stallMs) return undefined
     // The line may be too slow to deliver a chunk in that time.
-    this.#stallMs = Math.min(2 * this.#stallMs, CHECKPOINT_STALL_MS_MAX)
+    this.#stallMs = nextBackoff(this.#stallMs, CHECKPOINT_STALL_MS_MAX)
     return `no peer has supplied a chunk of the checkpoint ${root} for ${Math.round(stalledMs / 1_000)} s`
   }
 

@@ -1,3 +1,4 @@
+import { backoff } from '../../../base/backoff.ts'
 import type { ReplyFrame } from '../../../protocol/codec/download.ts'
 import { LIMITS, type ReplicaId, type TimeMs } from '../../../protocol/types/index.ts'
 import type { Dependencies } from '../dependencies.ts'
@@ -118,14 +119,14 @@ export class PeerSpeeds {
     if (elapsedMs < graceMs) return false
     const replyTimes = [...this.#speeds.values()].map((speed) => speed.elapsedMs)
     const fastestMs = replyTimes.length === 0 ? 0 : Math.min(...replyTimes)
-    const patienceMs = Math.min(Math.max(LATE_MS_MIN, LATE_FACTOR * fastestMs) * 2 ** overdue, SILENT_MS_MAX)
+    const patienceMs = backoff(Math.max(LATE_MS_MIN, LATE_FACTOR * fastestMs), overdue, SILENT_MS_MAX)
     const pauseMs = this.#pauseMs(pull.peer)
     if (elapsedMs < patienceMs + pauseMs) return false
     if (silentMs >= patienceMs || elapsedMs >= ARRIVING_MS_MAX) return true
     // No other peer has been measured, so the only way to find a faster one is to ask one. Do that after a trial
     // period.
     const isUnmatched = [...this.#speeds.keys()].every((peer) => peer === pull.peer)
-    if (isUnmatched) return elapsedMs >= SOLE_SOURCE_MS * 2 ** overdue
+    if (isUnmatched) return elapsedMs >= backoff(SOLE_SOURCE_MS, overdue)
     return this.#isOutrun(pull.peer, pull.arrivedBytes / (elapsedMs - pauseMs))
   }
 

@@ -1,3 +1,4 @@
+import { nextBackoff } from '../../../base/backoff.ts'
 import { MIB } from '../../../base/units.ts'
 import { type BlockRequest, manifestFrame, snapshotFrame } from '../../../protocol/codec/download.ts'
 import type { SnapshotReply } from '../../../protocol/codec/frame.ts'
@@ -111,7 +112,7 @@ export class SnapshotTransfer {
       return undefined
     }
     if (target.without.size > 0 && nowMs - target.startedMs >= this.#limitMs) {
-      this.#limitMs *= 2
+      this.#limitMs = nextBackoff(this.#limitMs)
       return this.#abandon(target, 'another peer may be faster')
     }
     const recent = this.#peers

@@ -1,5 +1,6 @@
 import pg from 'pg'
 import { EtalonError } from '../../../../base/errors.ts'
+import { errorMessage } from '../../../../base/thrown.ts'
 import { isPermanent, ownTimeouts, Pool, queryWithoutTimeouts } from '../../../postgres/index.ts'
 import { KEYS } from '../keys.ts'
 import {
@@ -180,5 +181,5 @@ async function beginning(client: pg.Client, access: Access): Promise<string> {
 function explain(cause: unknown, context = ''): never {
   if (cause instanceof EtalonError) throw cause
   const code = isPermanent(cause) ? 'gateway/database-refused' : 'gateway/database-away'
-  throw new EtalonError(code, `PostgreSQL: ${context}${(cause as Error).message}`, { cause })
+  throw new EtalonError(code, `PostgreSQL: ${context}${errorMessage(cause)}`, { cause })
 }

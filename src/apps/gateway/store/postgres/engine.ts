@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { EtalonError } from '../../../../base/errors.ts'
+import { errorCode } from '../../../../base/thrown.ts'
 import { AccessQueue } from '../../../../ledger/level/access-queue.ts'
 import { type Counts, initialCounts } from '../counts.ts'
 import type { Engine, Transaction, Written } from '../engine.ts'
@@ -111,7 +112,7 @@ export class PostgresEngine implements Engine {
     } catch (error) {
       // A backup may be locking the tables, or a timeout may cancel VACUUM behind a connection pooler. Both are
       // harmless, because autovacuum reclaims the space later.
-      if ((error as EtalonError).code !== 'gateway/database-away') throw error
+      if (errorCode(error) !== 'gateway/database-away') throw error
     }
   }
 

@@ -3,6 +3,7 @@ import { type FileHandle, mkdir, open, readdir, rename, rm, writeFile } from 'no
 import { join } from 'node:path'
 import { toHex } from '../../../../base/bytes.ts'
 import { EtalonError } from '../../../../base/errors.ts'
+import { errorCode } from '../../../../base/thrown.ts'
 import { MIB } from '../../../../base/units.ts'
 import { syncFolderInBackground } from '../../../../platform/files.ts'
 import { OWNER_ONLY } from '../../../../platform/private-files.ts'
@@ -38,8 +39,6 @@ export function withTag(chunk: Uint8Array): Tagged {
 /** Hashes in the thread pool. */
 export const nameOf = async (tagged: Tagged): Promise<Digest> =>
   toHex(new Uint8Array(await subtle.digest('SHA-256', tagged)))
-
-const codeOf = (error: unknown): unknown => (error as NodeJS.ErrnoException).code
 
 export interface ChunkFile {
   readonly file: string
@@ -82,8 +81,8 @@ export class ChunkFolder {
       }
       return (await nameOf(tagged)) === name ? tagged.subarray(CHUNK_TAG.length) : 'damaged'
     } catch (error) {
-      if (codeOf(error) === 'ENOENT') return 'missing'
-      if (codeOf(error) === 'EIO') return 'damaged'
+      if (errorCode(error) === 'ENOENT') return 'missing'
+      if (errorCode(error) === 'EIO') return 'damaged'
       throw error
     } finally {
       await file?.close()
@@ -120,7 +119,7 @@ export class ChunkFolder {
   /** Lists the files that this class has written, and ignores any others. */
   async list(): Promise<readonly ChunkFile[]> {
     const files = await readdir(this.#path).catch((error: unknown) => {
-      if (codeOf(error) === 'ENOENT') return []
+      if (errorCode(error) === 'ENOENT') return []
       throw error
     })
     return files.flatMap((file) => {

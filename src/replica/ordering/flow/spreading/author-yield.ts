@@ -1,3 +1,4 @@
+import { nextBackoff } from '../../../../base/backoff.ts'
 import type { Piece } from '../../../../protocol/codec/packed-frames.ts'
 import type { Batch, Digest, ReplicaId } from '../../../../protocol/types/index.ts'
 import { SPREADING_PAUSE_MS, SPREADING_PAUSE_MS_MAX, YIELD_PERIOD_MS } from '../../timing.ts'
@@ -60,7 +61,7 @@ function endPeriod(account: Account, nowMs: number): void {
   if (isWasted) {
     if (nowMs - account.pausedUntilMs >= SPREADING_PAUSE_MS_MAX) account.pauseMs = SPREADING_PAUSE_MS
     account.pausedUntilMs = nowMs + account.pauseMs
-    account.pauseMs = Math.min(2 * account.pauseMs, SPREADING_PAUSE_MS_MAX)
+    account.pauseMs = nextBackoff(account.pauseMs, SPREADING_PAUSE_MS_MAX)
   }
   account.spread = [isWasted ? 0 : spread[1], 0]
   account.final = [final[1], 0]
