@@ -3,14 +3,14 @@
 from .async_client import AsyncClient
 from .client import Client
 from .content import TransactionContent
-from .errors import EtalonError, NoReplyError, OutcomeUnknownError, RefusedError, remedy_of
+from .errors import EtalonError, OutcomeUnknownError, RefusedError, remedy_of
 from .events import LedgerEvent, Position
 from .identity import MemberKey, Token
 from .legal_status import LegalStanding, legal_status_of
 from .logs import AsyncLog, Log
 from .measurements import AttestationFailure, AttestedMeasurement, ReplicaAttestation
 from .readings import KeyVerdict, SignedTime, judge_anchored, judge_unanchored, signed_time_of
-from .receipts import result_of
+from .receipts import NoReplyError, result_of
 from .suspensions import Suspension, suspensions_of
 from .transaction import Transaction
 from .values import to_json, with_decimals

@@ -16,9 +16,9 @@ from ._agreement import Rule
 from ._replicas import BUSY, Replicas
 from ._steps import Answer, Sleep, Steps
 from ._submissions import Packed, Submissions
-from .errors import EtalonError, NoReplyError
+from .errors import EtalonError
 from .identity import MemberKey
-from .receipts import result_of
+from .receipts import NoReplyError, result_of
 from .verify import Receipt
 
 COMMAND_BYTES_MAX = 32 * 1024

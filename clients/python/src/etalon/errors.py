@@ -1,12 +1,9 @@
 """Errors with the codes and remedies of docs/reference/errors.md."""
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from .generated.remedies import REMEDIES
 from .transaction import Transaction
-
-if TYPE_CHECKING:
-    from .verify import Receipt
 
 
 def remedy_of(code: str) -> str:
@@ -55,15 +52,3 @@ class OutcomeUnknownError(EtalonError):
         self.remedy = "Do not submit the call again. Ask `client.outcome(error.transaction)` until it has an answer."
         self.transaction = transaction
         self.reported_code = reported_code
-
-
-class NoReplyError(EtalonError):
-    """The command was ordered, as `receipt` proves, but f + 1 voters did not give the same reply.
-
-    Do not submit it again. `reported_codes` say why replicas gave no reply. They are unconfirmed.
-    """
-
-    def __init__(self, receipt: Receipt, reason: str, reported_codes: list[str]) -> None:
-        super().__init__("client/no-reply", f"the command was ordered in block {receipt.height}, but {reason}")
-        self.receipt = receipt
-        self.reported_codes = reported_codes
