@@ -1,4 +1,5 @@
 import { EtalonError } from '../../src/base/errors.ts'
+import { errorMessage } from '../../src/base/thrown.ts'
 import type { Sentence } from './parts/verdict.tsx'
 import { t } from './texts.ts'
 
@@ -13,5 +14,5 @@ export function loadFailure(error: unknown): Sentence {
   if (code === 'block/pruned') return { text: t('transactionPruned') }
   // `fetch` fails with a TypeError.
   if (code === 'client/unreachable' || error instanceof TypeError) return { text: t('notCheckedUnreachable') }
-  return { text: t('notCheckedRefused'), note: String((error as Error).message) }
+  return { text: t('notCheckedRefused'), note: errorMessage(error) }
 }

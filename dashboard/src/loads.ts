@@ -1,3 +1,5 @@
+import { errorMessage } from '../../src/base/thrown.ts'
+
 export interface Loading<T> {
   /** The newest data that has arrived. */
   readonly data?: T
@@ -29,7 +31,7 @@ export class Loads<T> {
       const data = await load()
       if (turn > this.#shown) [this.#shown, this.state] = [turn, { data }]
     } catch (error) {
-      if (turn > this.#shown) this.state = { ...this.state, error: error instanceof Error ? error.message : `${error}` }
+      if (turn > this.#shown) this.state = { ...this.state, error: errorMessage(error) }
     }
     this.#running -= 1
     if (turn === this.#started) this.#endedMs = performance.now()

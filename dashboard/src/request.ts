@@ -1,3 +1,4 @@
+import { errorMessage } from '../../src/base/thrown.ts'
 import { LightClient } from '../../src/client/light-client.ts'
 import type { NodeStatus } from '../../src/node/api/responses.ts'
 import { parseGenesis } from '../../src/protocol/codec/genesis.ts'
@@ -75,7 +76,7 @@ export async function refusalOf(reader: Reader): Promise<string | undefined> {
     return undefined
   } catch (error) {
     if (!isUnauthorized(error)) throw error
-    return (error as Error).message
+    return errorMessage(error)
   }
 }
 

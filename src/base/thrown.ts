@@ -1,4 +1,4 @@
-/** Reads what a `catch` received, which can be any value. */
+/** Reads what a `catch` received. This is apart from errors.ts, so that workers need not load the error catalogue. */
 
 /**
  * Returns an error's message, without its name or its stack.

@@ -1,5 +1,6 @@
 import type { ComponentChildren } from 'preact'
 import { useEffect } from 'preact/hooks'
+import { errorMessage } from '../../../src/base/thrown.ts'
 import { currentPath, kept } from '../kept.ts'
 import { useRedraw } from '../live.ts'
 import { query } from '../replica.ts'
@@ -58,7 +59,7 @@ export function Pages<T>(properties: {
       const rows = await Array.fromAsync(rowsAfter(known.at(-1), count))
       Object.assign(list, { rows: [...known, ...rows], hasMore: rows.length === count, pending: undefined })
     } catch (error) {
-      list.pending = { isMore, error: (error as Error).message }
+      list.pending = { isMore, error: errorMessage(error) }
     }
     list.redraw?.()
   }

@@ -1,5 +1,4 @@
 import { EtalonError } from '../../base/errors.ts'
-import { errorCode } from '../../base/thrown.ts'
 import { timeText } from '../../base/time-text.ts'
 import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.ts'
 import { isCallRefusal } from '../../protocol/types/call-refusal.ts'
@@ -157,7 +156,7 @@ export class Submissions {
     try {
       return await this.resubmit(transaction, signal)
     } catch (error) {
-      if (errorCode(error) !== EXPIRED) throw error
+      if ((error as EtalonError).code !== EXPIRED) throw error
       const answer = await this.#send(transaction, signal, SETTLE)
       if ('value' in answer) return answer.value
       const refusal = this.#requests.errorOf(answer.attempts)
