@@ -30,13 +30,10 @@ const SECTIONS = [
   ['Transactions and networks', /^protocol\/(types\/|codec\/commands)/],
   [
     'API and SDK',
-    /^(node\/api|client|apps\/(records(?!\/offline)|logbook|bills\/series|measuring\/client))\/|^protocol\/codec\/(block-page|chain-page|channel|idempotency|receipt-code|view-links)/,
+    /^(node\/api(?!\/query-scheduler)|node\/services\/replies|client|apps\/(records(?!\/offline)|logbook|bills\/series|measuring\/client))\/|^protocol\/codec\/(block-page|chain-page|channel|idempotency|receipt-code|view-links)/,
   ],
-  [
-    'Replica',
-    /^(replica|node(?!\/files)|ledger|p2p|apps\/measuring\/attestation)\/|^protocol\/codec\/(packed-frames|recovery)/,
-  ],
-  ['Names and addresses', /^(net|apps\/common\/postgres)\//],
+  ['Replica', /^(replica|node|ledger|p2p|apps\/measuring\/attestation)\/|^protocol\/codec\/(packed-frames|recovery)/],
+  ['Names and addresses', /^(net|apps\/postgres)\//],
   ['Gateway', /^apps\/gateway\//],
   ['Dashboard', /^dashboard\//],
   ['Benchmark', /^apps\/benchmark\/|^cli\/commands\/bench\//],
@@ -45,8 +42,8 @@ const SECTIONS = [
   ...newestVersions(BUILT_IN_CONTRACTS).map(({ name }) => [`Contract ${name}`, new RegExp(`^contracts/${name}/`)]),
   ['Formats', /^(metrology|sealed|base\/crypto)\/|^base\/(file-json|json-limits)|^apps\/records\/offline\/loose-keys/],
   ['Calibration certificates', /^apps\/certificates\/dcc\//],
-  ['Signers and time stamps', /^apps\/(timestamp|common\/x509)\//],
-  ['Command-line files and tables', /^(cli|apps|node\/files)\//],
+  ['Signers and time stamps', /^apps\/(timestamp|x509)\//],
+  ['Command-line files and tables', /^(cli|apps|platform)\//],
 ]
 
 /** Comments for constants of src/sealed, whose files never change. */

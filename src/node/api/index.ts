@@ -35,6 +35,7 @@ export { nodeStatus, type StatusModules } from './node-status.ts'
 export { ProblemError, problem, reportedProblem } from './problems.ts'
 export { TrustedProxies } from './proxies.ts'
 export { QueryScheduler } from './query-scheduler.ts'
+/** @internal */
 export { readRoutes } from './reads.ts'
 export type { ReplyRequest, ReplySource } from './reply-source.ts'
 export type {
@@ -51,5 +52,6 @@ export { findReceipt, settleExpired } from './retries/settlement.ts'
 export { type Api, createApi } from './server.ts'
 export type { LogCheckpoints, LogsStatus, ServiceStatus } from './service-status.ts'
 export { TlsCertificate, type TlsFiles } from './tls-certificate.ts'
+/** @internal */
 export { provenReceipt, transactionRoutes } from './transactions.ts'
 export { viewsAnswer } from './views.ts'
