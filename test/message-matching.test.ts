@@ -9,7 +9,7 @@ const ROOT = join(import.meta.dirname, '..')
 const FOLDERS = ['src', 'dashboard/src', 'bench', 'clients/python/src']
 
 /** A bare `message` is usually a protocol message or a meter's record, so only that of an error counts. */
-const TEXT = String.raw`(?:(?:error|cause)\)?\??\.message|\b(?:problem|remedy|advice|detail|stale))\b`
+const TEXT = String.raw`(?:(?:(?:error|cause)\)?\??\.message|\b(?:problem|remedy|advice|detail|stale))\b|errorMessage\(\w+\))`
 const MATCHES = [
   String.raw`${TEXT}\??\.(?:includes|startsWith|endsWith|match|search|indexOf|startswith|endswith)\(`,
   String.raw`\.(?:test|exec|search|match|fullmatch)\((?:\w+\??\.)*${TEXT}\)`,
@@ -20,7 +20,7 @@ const MATCHES = [
 /** The files that may match messages, by reason, with the number of lines that do. */
 const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   'the message comes from LevelDB, PostgreSQL, `fetch` or the operating system': {
-    'src/apps/common/postgres/permanent-errors.ts': 1,
+    'src/apps/postgres/permanent-errors.ts': 1,
     'src/base/disk-full.ts': 1,
     'src/client/transport/dial-errors.ts': 1,
     'src/ledger/blocks/content-store.ts': 1,
@@ -35,7 +35,7 @@ const EXCEPTIONS: Readonly<Record<string, Readonly<Record<string, number>>>> = {
     'src/metrology/formats/containers/container.ts': 2,
   },
   'the match only adapts the text for display': {
-    'src/apps/common/table/records.ts': 1,
+    'src/apps/tables/records.ts': 1,
     'src/apps/fuel/surveys/pool/member.ts': 1,
   },
   'the campaign checks the code and the remedy that an operator reads': {
@@ -49,6 +49,7 @@ const isMatching = (line: string): boolean => MATCHES.some((pattern) => pattern.
 
 it.each([
   "if (error.message.startsWith('no such')) return",
+  "errorMessage(cause).includes('no such')",
   'const isLost = /lost/.test(status.advice)',
   "if (message === 'a submission failed') halt()",
   "receipt?.detail.includes('fuel')",

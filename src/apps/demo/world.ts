@@ -4,11 +4,12 @@ import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { nativeSuite } from '../../base/crypto/native.ts'
 import { Random } from '../../base/random.ts'
+import { errorMessage } from '../../base/thrown.ts'
 import { CoreClient, type Identity, type VerifiedReceipt } from '../../client/index.ts'
 import { askReplica } from '../../client/transport/ask.ts'
-import type { Entries } from '../../node/api/responses.ts'
-import type { LocalCluster } from '../../node/cluster/local-cluster.ts'
-import { createSigner } from '../../node/keys/signer.ts'
+import type { Entries } from '../../node/api/index.ts'
+import type { LocalCluster } from '../../node/cluster/index.ts'
+import { createSigner } from '../../node/keys/index.ts'
 import { allowingStale } from '../../protocol/codec/stale-header.ts'
 import { dispensersScene } from './dispensers.ts'
 import { type EnergyMeter, energyMeters, nextReading } from './energy-meters.ts'
@@ -167,7 +168,7 @@ export class DemoWorld {
   }
 
   #report(error: unknown): void {
-    if (this.#running) this.#say(`demo: ${error instanceof Error ? error.message : String(error)}`)
+    if (this.#running) this.#say(`demo: ${errorMessage(error)}`)
   }
 
   /** Returns the client of an organization, which prefers the organization's own replica. */

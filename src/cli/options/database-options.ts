@@ -1,5 +1,5 @@
-import { tlsWarningOf } from '../../apps/common/postgres/credentials.ts'
-import { type Settings, settingsOf } from '../../apps/common/postgres/settings.ts'
+import { type Settings, settingsOf, tlsWarningOf } from '../../apps/postgres/index.ts'
+import { errorMessage } from '../../base/thrown.ts'
 import { say, usage } from '../output.ts'
 
 /**
@@ -19,6 +19,6 @@ function readUrl(url: string): Settings {
     return settingsOf(url)
   } catch (error) {
     const remedy = 'Use a URL such as postgres://etalon@127.0.0.1:5432/etalon, with special characters percent-encoded.'
-    throw usage((error as Error).message, `${remedy} See docs/reference/postgres.md.`)
+    throw usage(errorMessage(error), `${remedy} See docs/reference/postgres.md.`)
   }
 }

@@ -1,7 +1,7 @@
 import { Compile } from 'typebox/compile'
 import { explain } from '../../../contracts/engine/schema.ts'
 import { newestPki } from '../../../contracts/pki/index.ts'
-import type { Row } from '../../common/table/records.ts'
+import type { Row } from '../../tables/index.ts'
 import { BadRow, type Cells } from '../readers/lists/cells.ts'
 import type { ListFile } from '../readers/lists/list-file.ts'
 import type { AnyAction, AnyRequest, Refusal } from './action.ts'

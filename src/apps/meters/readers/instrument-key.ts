@@ -3,13 +3,14 @@ import { createPrivateKey, createPublicKey, type KeyObject, sign } from 'node:cr
 import { toBase64 } from '../../../base/bytes.ts'
 import { EtalonError } from '../../../base/errors.ts'
 import { newerText, refuseNewer } from '../../../base/file-formats.ts'
+import { errorMessage } from '../../../base/thrown.ts'
 import { recordFileText } from '../../../metrology/formats/containers/file-text.ts'
 import { KEY_TEXT_LENGTH_MAX, parseKeyText } from '../../../metrology/formats/containers/key-text.ts'
 import { isProblem, type Problem } from '../../../metrology/formats/frozen/problem.ts'
 import { type KeyCurve, type PublicKey, parsePublicKey } from '../../../metrology/formats/frozen/public-key.ts'
 import { ownScheme } from '../../../metrology/rules/pki/signed-record.ts'
-import { FILE_BYTES_MAX, readBinaryFile } from '../../../node/files/whole-file.ts'
-import { readSecretText } from '../../../node/keys/keystore.ts'
+import { readSecretText } from '../../../node/keys/index.ts'
+import { FILE_BYTES_MAX, readBinaryFile } from '../../../platform/whole-file.ts'
 import { certifiedKey } from './lists/certified-key.ts'
 
 /**
@@ -39,7 +40,7 @@ function privateKeyOf(path: string, pem: string): KeyObject {
   try {
     return createPrivateKey(pem)
   } catch (error) {
-    throw invalid(path, `not a private key in PEM (${(error as Error).message})`)
+    throw invalid(path, `not a private key in PEM (${errorMessage(error)})`)
   }
 }
 
