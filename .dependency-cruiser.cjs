@@ -184,7 +184,7 @@ const nodeRules = [
 const CONTRACTS = ['fuel', 'governance', 'identity', 'logbook', 'measuring', 'pki', 'privacy']
 
 /** The generated call types name each type's own file. The sandbox's library must add no other file to a code file. */
-const NAME_SINGLE_FILES = '^src/(contracts/generated|entries/sandbox)/'
+const NAME_SINGLE_FILES = '^src/contracts/(generated|authoring)/'
 
 const contractRules = CONTRACTS.flatMap((name) => {
   const inside = `^src/contracts/${name}/`

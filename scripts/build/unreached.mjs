@@ -7,7 +7,7 @@ import { portablePath } from '../../dist/src/platform/files.js'
 const LOADED_BY_PATH = [
   'sealed/',
   'contracts/sandbox/guest/',
-  'entries/sandbox/',
+  'contracts/authoring/',
   'apps/benchmark/ordering-contract.js',
 ]
 /** A relative path in an import, an export or the URL of a worker. Declarations keep the source's suffix. */

@@ -19,18 +19,21 @@ import { PKI_VERSIONS } from './pki/index.ts'
 import { privacy } from './privacy/index.ts'
 import { refuseTakenNames, takenNames } from './taken-names.ts'
 
-/**
- * The built-in contracts with all their versions, oldest first. Networks founded with release 0.1.0 hashed the first
- * seven contracts in this order, so later ones are appended.
- */
+/** Networks founded with release 0.1.0 hashed the first seven in this order, so later contracts are appended. */
+const VERSIONS_BY_CONTRACT = [
+  FUEL_VERSIONS,
+  GOVERNANCE_VERSIONS,
+  [identity],
+  [logbook],
+  MEASURING_VERSIONS,
+  PKI_VERSIONS,
+  [privacy],
+]
+
+/** The first version of each built-in contract, followed by the later versions of each, oldest first. */
 export const BUILT_IN_CONTRACTS: readonly Contract[] = [
-  ...FUEL_VERSIONS,
-  ...GOVERNANCE_VERSIONS,
-  identity,
-  logbook,
-  ...MEASURING_VERSIONS,
-  ...PKI_VERSIONS,
-  privacy,
+  ...VERSIONS_BY_CONTRACT.flatMap((versions): readonly Contract[] => versions.slice(0, 1)),
+  ...VERSIONS_BY_CONTRACT.flatMap((versions): readonly Contract[] => versions.slice(1)),
 ]
 
 const SYSTEM: Omit<SystemContracts, 'deployed'> = {

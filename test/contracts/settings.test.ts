@@ -110,20 +110,20 @@ describe("a contract's code hash", () => {
   it('is distinct for every version of every built-in contract', () => {
     const names = BUILT_IN_CONTRACTS.map(({ name, version }) => `${name}@${version}`)
     const later = [
-      'pki@2.1.0',
-      'pki@2.2.0',
-      'governance@2.3.0',
       'fuel@1.1.0',
-      'governance@2.4.0',
-      'measuring@1.1.0',
       'fuel@1.2.0',
-      'measuring@1.2.0',
+      'fuel@1.3.0',
+      'governance@2.3.0',
+      'governance@2.4.0',
       'governance@2.5.0',
+      'measuring@1.1.0',
+      'measuring@1.2.0',
       'measuring@1.3.0',
       'measuring@1.4.0',
-      'fuel@1.3.0',
-      'pki@2.3.0',
       'measuring@1.5.0',
+      'pki@2.1.0',
+      'pki@2.2.0',
+      'pki@2.3.0',
       'pki@2.4.0',
     ]
     expect([...Object.keys(CODE_HASHES), ...later]).toEqual(names)

@@ -52,16 +52,17 @@ export const pairsOf = (versions: readonly string[]): [string, string][] =>
   versions.flatMap((from) => versions.filter((to) => to !== from).map((to): [string, string] => [from, to]))
 
 /**
- * Returns the versions that the network of a seed runs in turn. Every fourth goes through all of them and back, and the
- * others vote between three that are drawn at random.
+ * Returns the versions that the network of a seed runs in turn. Every fourth goes through all of them and back. The
+ * others take the pairs of versions in turn, vote there and back, and then for any other version.
  */
 function termsOf(versions: readonly string[], seed: number): string[] {
   if (versions.length === 1) return [...versions, ...versions]
   if (seed % 4 === 1) return [...versions, ...versions.toReversed().slice(1)]
   const random = new Random(seed)
-  const terms = [random.pick(versions)]
-  while (terms.length < 4) terms.push(random.pick(versions.filter((it) => it !== terms.at(-1))))
-  return terms
+  const pairs = pairsOf(versions).filter(([from, to]) => versions.indexOf(from) < versions.indexOf(to))
+  const pair = pairs[(seed - Math.ceil(seed / 4)) % pairs.length] as [string, string]
+  const [first, second] = random.chance(0.5) ? pair : [pair[1], pair[0]]
+  return [first, second, first, random.pick(versions.filter((it) => it !== first))]
 }
 
 /** Has the current voters approve a version, and sends calls until it is in force. Returns false if that was refused. */

@@ -92,7 +92,7 @@ export function scriptsOf(world: World, contract: string): (() => Promise<void>)
 const SCRIPTS: Readonly<Record<string, (world: World) => Promise<void>>> = {
   'fuel.analyse'(world) {
     const size = { dispensers: world.between(3, 9), vehicles: world.between(12, 32), rounds: 6 }
-    return runCity(world, { region: 'city', ...size, noisePpm: world.between(3_000, 50_000) })
+    return runCity(world, { region: world.name('city'), ...size, noisePpm: world.between(3_000, 50_000) })
   },
   'fuel.reportSurvey': (world) => runSurveys(world, 'years', SURVEY_ROUNDS),
   'governance.upload': (world) => runDeployments(world, CODE_ROUNDS),
@@ -103,7 +103,7 @@ const SCRIPTS: Readonly<Record<string, (world: World) => Promise<void>>> = {
   async 'privacy.contribute'(world) {
     for (let i = 0; i < 12; i++) await world.driver.block(enliven(world.name('meter'), world.key('ed25519')))
   },
-  'measuring.proposeProgram': (world) => runDevices(world, DEVICE_ROUNDS),
+  'measuring.proposeCode': (world) => runDevices(world, DEVICE_ROUNDS),
   'pki.rotate': runToLimits,
   'pki.enter': (world) => runRegister(world, REGISTER_ROUNDS),
 }

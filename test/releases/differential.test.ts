@@ -70,7 +70,13 @@ const FULL_CALLS = 100_000
 const CALLS = count('ETALON_CALLS', isCampaign ? FULL_CALLS : SAMPLE_CALLS)
 
 /** The refusals that the full search reaches in no version. The recorded histories reach each of them. */
-const UNREACHED: Readonly<Record<string, string>> = {}
+const UNREACHED: Readonly<Record<string, string>> = {
+  'fuel/region-full': 'no generated region has 192 dispensers',
+  'fuel/too-many-enrollers': 'it takes 64 organizations',
+  'logbook/dcc-replaced-too-often': 'no generated certificate is replaced that often',
+  'measuring/too-much-code': 'the generated files are small',
+  'privacy/busy': 'it takes many costly checks in one block',
+}
 
 describe(`each contract version of this build and of the release ${PREVIOUS}`, async () => {
   const released = await loadBuild(releaseFolder(PREVIOUS))

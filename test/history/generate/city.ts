@@ -65,6 +65,7 @@ export async function runCity(world: World, city: City): Promise<void> {
   )
   for (let round = 0; round < city.rounds; round++) {
     const refuels = biases.flatMap((bias, vehicle) => {
+      if (driver.get(`fuel/vehicles/${car(vehicle)}`) === undefined) return []
       const at = world.mostly(world.below(city.dispensers), vehicle % city.dispensers)
       const lie = vehicle % 4 === 3 && at % 6 === 3 ? -250_000 : 0
       const ppm = (errors[at] ?? 0) + bias + lie + normal(world, world.chance(0.05) ? 4 * city.noisePpm : city.noisePpm)

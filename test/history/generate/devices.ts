@@ -79,10 +79,16 @@ export async function runDevices(world: World, rounds: number): Promise<void> {
   const resumption = call('pki.resume', 'ptb', { instrument: 'sensor', case: 'recall' })
   const registration = { system: 'bought', software: 'heat' }
   for (let round = 0; round < rounds; round++) {
-    const version = `${world.below(BUILT_IN + 1)}.${world.mostly(ownMinor, world.between(2, 5))}.1`
+    const version = `${world.between('proposeProgram' in methods ? 0 : CODE, BUILT_IN)}.${world.mostly(ownMinor, world.between(2, 5))}.1`
     if (driver.get(`measuring/software/heat/${version}`) === undefined) await release(world, version)
-    const system = driver.get<SystemRecord>(`measuring/systems/${world.mostly('metered', 'flat', 'bought')}`)
-    if (system === undefined) continue
+    const name = world.mostly('metered', 'flat', 'bought')
+    const system = driver.get<SystemRecord>(`measuring/systems/${name}`)
+    if (system === undefined) {
+      const instrument = name === 'flat' ? undefined : 'sensor'
+      if (name !== 'bought')
+        await driver.block([call('measuring.register', 'grid', { ...registration, system: name, instrument })])
+      continue
+    }
     // Counters grow with the height, also from one run to the next.
     const counter = Math.max(1, driver.height + world.mostly(0, -3, -40))
     const calls = [result(world, system, version, counter)]

@@ -53,7 +53,12 @@ const commit: Drafter = (world) => {
   const { commitment, calls } = refuel(world.driver, vehicle.vehicle, dispenser.dispenser, 0, reading)
   world.reveals.set(commitment, calls[2].args as object)
   const edgeMs = world.pick([vehicle.keyUntilMs, vehicle.open[0]?.staleMs])
-  return { from: vehicle.organization, args: calls[0].args as object, edgeMs }
+  const args = calls[0].args as { readonly sequence: number }
+  const reused = world.chance(0.05) ? world.some<records.RefuelRecord>('fuel/refuels')?.commitment : undefined
+  if (reused === undefined) return { from: vehicle.organization, args, edgeMs }
+  const text = statements.commitStatement(vehicle.vehicle, dispenser.dispenser, args.sequence, reused)
+  const signature = hexSignature(signerOf(vehicle.key), text)
+  return { from: vehicle.organization, args: { ...args, commitment: reused, signature } }
 }
 
 const declare: Drafter = (world) => {
@@ -118,7 +123,15 @@ const registerVehicle: Drafter = (world) => ({
 
 export const FUEL: Repertoire = {
   methods: {
-    openRegion: [1, (world) => ({ args: { region: `r${world.below(3)}`, country: world.mostly('br', 'eu', 'xx') } })],
+    openRegion: [
+      1,
+      (world) => ({
+        args: {
+          region: world.mostly(`r${world.below(3)}`, world.name('region')),
+          country: world.mostly('br', 'eu', 'xx'),
+        },
+      }),
+    ],
     registerStation: [1, (world) => ({ args: { station: world.name('station'), region: region(world) } })],
     registerDispenser: [2, registerDispenser],
     withdrawDispenser: [
