@@ -1,6 +1,8 @@
 import type { Reporter, TestModule, TestSpecification } from 'vitest/node'
 
 const EVERY_MS = 15_000
+/** Files that take longer are named, so that they can be shortened or moved to the campaigns. */
+const LONG_FILE_MS = 60_000
 
 /** Prints a line of progress now and then, because the `minimal` reporter prints only failures. */
 export default class ProgressReporter implements Reporter {
@@ -31,6 +33,8 @@ export default class ProgressReporter implements Reporter {
     this.#running.delete(module.relativeModuleId)
     this.#done += 1
     if (module.state() === 'failed') this.#failed += 1
+    const { duration } = module.diagnostic()
+    if (duration > LONG_FILE_MS) process.stdout.write(`${module.relativeModuleId} took ${Math.round(duration / 1_000)} s\n`)
   }
 
   /** Passes on why tests are skipped, once per reason. */

@@ -94,7 +94,7 @@ function problemOf({ code, message }: RolldownLog): string {
   const place = /─\[ (.+?) \]/.exec(text)?.[1]
   const problem = (text.split('\n')[0] ?? '')
     .replace(/^\[\w+\] /, '')
-    .replace(/by ".*sandbox.library\.js"\./, 'by etalon/contracts in the sandbox')
+    .replace(/by ".*authoring.library\.js"\./, 'by etalon/contracts in the sandbox')
   const said = code === 'INVALID_TLA_FORMAT' ? 'the sandbox has no top-level await' : problem
   return place === undefined || place.startsWith(ENTRY) ? said : `${said}, at ${place}`
 }
