@@ -110,6 +110,7 @@ export function addVersionCommands(program: Command): void {
     )
     .option('--rounds <n>', 'measured rounds, each with about 0.2 s of work', number(1, 10_000), ROUNDS)
     .option('--pairs <n>', 'pairs of runs', number(1, 100), PAIRS)
+    .option('--workers <n>', 'worker threads of each replica', number(0, 16), 0)
     .option('--keep <folder>', 'keep the recorded stream in this folder, for later runs')
     .option('--other-node <path>', 'run the other version with this Node executable')
     .option('--profile <folder>', 'write a CPU profile of each version there; this distorts the figures')

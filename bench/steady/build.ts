@@ -14,6 +14,7 @@ interface Modules {
   'node/monitoring/counters': typeof import('../../src/node/monitoring/counters.ts')
   'node/storage/configured-ledger': typeof import('../../src/node/storage/configured-ledger.ts')
   'node/workers/inline-verifier': typeof import('../../src/node/workers/inline-verifier.ts')
+  'node/workers/worker-pool': typeof import('../../src/node/workers/worker-pool.ts')
   'protocol/codec/consensus': typeof import('../../src/protocol/codec/consensus.ts')
   'protocol/codec/frame': typeof import('../../src/protocol/codec/frame.ts')
   'replica/index': typeof import('../../src/replica/index.ts')

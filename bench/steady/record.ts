@@ -180,7 +180,7 @@ export async function record(root: string, stream: string, order: StreamOrder): 
 
   mkdirSync(dataOf(stream), { recursive: true })
   const first: Origin = { genesis, seed: seedOf(SELF), timeMs, start: 1 }
-  const preparing = await startMember(root, dataOf(stream), first)
+  const preparing = await startMember({ root, data: dataOf(stream), origin: first, workers: 0 })
   for (const { count, at } of workload.preparation ?? []) {
     for (let done = 0; done < count; done += PREPARED_AT_ONCE)
       await nextBlock(preparing, Math.min(PREPARED_AT_ONCE, count - done), (index) => at(done + index))
@@ -190,7 +190,7 @@ export async function record(root: string, stream: string, order: StreamOrder): 
   const origin: Origin = { ...first, timeMs, start: 2 }
   const scratch = join(stream, 'scratch')
   cpSync(dataOf(stream), scratch, { recursive: true })
-  const member = await startMember(root, scratch, origin)
+  const member = await startMember({ root, data: scratch, origin, workers: 0 })
   for (let round = 0; round < order.rounds; round++) {
     const blocks: StreamBlock[] = []
     while (blocks.length < order.roundBlocks) {

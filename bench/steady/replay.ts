@@ -1,5 +1,5 @@
 import { ok } from 'node:assert/strict'
-import { cpSync, writeFileSync } from 'node:fs'
+import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { Session } from 'node:inspector/promises'
 import type { Digest, Height } from '../../src/protocol/types/index.ts'
 import { startMember } from './member.ts'
@@ -8,6 +8,7 @@ import { dataOf, readPart } from './stream.ts'
 export interface ReplayOrder {
   /** A new folder for the ledger and the log. */
   readonly data: string
+  readonly workers: number
   readonly warmUpRounds: number
   readonly rounds: number
   /** File for a CPU profile of the measured rounds. */
@@ -18,8 +19,19 @@ export interface ReplayOrder {
 export interface Cost {
   /** CPU time of all threads, µs. */
   readonly cpuMicros: number
+  /** CPU time of the main thread, µs. */
+  readonly mainMicros: number
+  /** Bytes passed to system calls that write, including those of LevelDB's compactions. */
+  readonly writtenBytes: number
   /** Peak memory of the process, MiB. */
   readonly rssMiB: number
+}
+
+/** Returns what this process has used since it started. */
+function usage(): Omit<Cost, 'rssMiB'> {
+  const [all, main] = [process.cpuUsage(), process.threadCpuUsage()]
+  const writtenBytes = Number(/^wchar: (\d+)$/m.exec(readFileSync('/proc/self/io', 'utf8'))?.[1])
+  return { cpuMicros: all.user + all.system, mainMicros: main.user + main.system, writtenBytes }
 }
 
 /** Returns a function that ends the profile and writes it. */
@@ -43,7 +55,12 @@ export async function replay(
   meet: () => Promise<void>,
 ): Promise<Cost> {
   cpSync(dataOf(stream), order.data, { recursive: true })
-  const member = await startMember(root, order.data, readPart(stream, 'origin'))
+  const member = await startMember({
+    root,
+    data: order.data,
+    origin: readPart(stream, 'origin'),
+    workers: order.workers,
+  })
   const headers = new Map<Height, Digest>()
   const play = async (from: number, to: number): Promise<void> => {
     for (let round = from; round < to; round++) {
@@ -59,10 +76,10 @@ export async function replay(
   }
   await play(0, order.warmUpRounds)
   const endProfile = order.profile === undefined ? undefined : await startProfile(order.profile)
-  const before = process.cpuUsage()
+  const before = usage()
   await play(order.warmUpRounds, order.rounds)
   await member.stop()
-  const { user, system } = process.cpuUsage(before)
+  const after = usage()
   const rssMiB = process.resourceUsage().maxRSS / 1_024
   await endProfile?.()
   await meet()
@@ -73,5 +90,10 @@ export async function replay(
     ok(isWritten, `block ${height} must be in the ledger, with its body and receipts`)
   }
   await ledger.close()
-  return { cpuMicros: user + system, rssMiB }
+  return {
+    cpuMicros: after.cpuMicros - before.cpuMicros,
+    mainMicros: after.mainMicros - before.mainMicros,
+    writtenBytes: after.writtenBytes - before.writtenBytes,
+    rssMiB,
+  }
 }

@@ -22,6 +22,8 @@ export interface SteadyOptions {
   readonly rounds: number
   /** Pairs of processes, one after the other. */
   readonly pairs: number
+  /** Worker threads of each replica. By default, it has none. */
+  readonly workers?: number
   /** Returns whether the ratios so far make further pairs unnecessary. */
   readonly isEnough?: (ratios: readonly number[]) => boolean
   /** Folder that keeps recorded streams for later runs. */
@@ -37,6 +39,10 @@ interface BuildCost {
   readonly name: string
   /** CPU time of a transaction, in Ed25519 verifications. */
   readonly v: number
+  /** The part of that on the main thread. */
+  readonly mainV: number
+  /** Bytes written for a transaction. */
+  readonly writtenBytes: number
   readonly rssMiB: number
 }
 
@@ -44,6 +50,9 @@ export interface SteadyResult {
   readonly load: string
   /** CPU time of the second build divided by that of the first, over the pairs. */
   readonly ratio: Spread
+  /** The same for the main thread alone, and for the bytes written. */
+  readonly mainRatio: Spread
+  readonly writtenRatio: Spread
   readonly builds: readonly BuildCost[]
   readonly verifyMicros: number
   readonly node: string
@@ -106,56 +115,74 @@ async function streamOf({ root, node }: Checkout, load: Load, rounds: number, ke
   return stream
 }
 
-/** Replays a stream with each build, in a folder that is removed afterwards. */
-async function runPair(builds: readonly Checkout[], stream: string, folder: string, rounds: number, profiles?: string) {
+/** Replays each build's stream, in a folder that is removed afterwards. */
+async function runPair(
+  builds: readonly (Checkout & { readonly stream: string })[],
+  folder: string,
+  { rounds, workers = 0, profile: profiles }: SteadyOptions,
+) {
   const warmUpRounds = warmUpOf(rounds)
-  const jobs = builds.map(({ root, node }, index): Job => {
+  const jobs = builds.map(({ root, node, stream }, index): Job => {
     const name = index === 0 ? 'before' : 'after'
     const profile = profiles && join(profiles, `${name}.cpuprofile`)
-    const replay = { data: join(folder, name), warmUpRounds, rounds: warmUpRounds + rounds, profile }
+    const replay = { data: join(folder, name), workers, warmUpRounds, rounds: warmUpRounds + rounds, profile }
     return { root, node, stream, replay }
   })
   const probe = new VerifyProbe()
   const outputs = await runTogether(jobs).finally(() => probe.stop())
   rmSync(folder, { recursive: true })
   const [before, after] = outputs.map((output) => JSON.parse(output)) as [Cost, Cost]
-  return { costs: [before, after], ratio: after.cpuMicros / before.cpuMicros, verifyMicros: probe.microsPerVerify }
+  return { costs: [before, after] as const, verifyMicros: probe.microsPerVerify }
 }
 
 const warmUpOf = (rounds: number): number => Math.min(rounds, ROUNDS)
 const median = (values: readonly number[]): number => spreadOf(values).median
 
 /**
- * Compares the CPU time that two builds need for one stream of work.
- * @param builds the older one first. It records the stream, so that both can read the ledger and have the contracts.
+ * Compares the CPU time that two builds need for one load. Each runs its newest contracts. If those are the same, both
+ * replay one stream.
+ * @param builds the older one first. It records a shared stream, so that both can read its ledger.
  * @throws BenchError unless both finalize and write every block with the recorded header
  */
 export async function measureSteady(
   builds: readonly [before: Checkout, after: Checkout],
   load: Load,
-  { rounds, pairs, isEnough, keep, profile }: SteadyOptions,
+  options: SteadyOptions,
   say: Say,
 ): Promise<SteadyResult> {
+  const { rounds, pairs, isEnough, keep, profile } = options
   const folder = mkdtempSync(join(tmpdir(), 'etalon-steady-'))
   try {
-    const stream = await streamOf(builds[0], load, warmUpOf(rounds) + rounds, keep ?? folder, say)
+    const recorded: (Checkout & { readonly stream: string })[] = []
+    for (const build of builds)
+      recorded.push({ ...build, stream: await streamOf(build, load, warmUpOf(rounds) + rounds, keep ?? folder, say) })
     if (profile !== undefined) mkdirSync(profile, { recursive: true })
     const runs: Awaited<ReturnType<typeof runPair>>[] = []
-    while (runs.length < pairs && !isEnough?.(runs.map(({ ratio }) => ratio))) {
-      const run = await runPair(builds, stream, join(folder, 'pair'), rounds, profile)
-      runs.push(run)
-      say(`${load.name}: pair ${runs.length} of ${pairs}: ${run.ratio.toFixed(3)}`)
+    const ratiosOf = (figure: keyof Cost): number[] =>
+      runs.map(({ costs: [before, after] }) => after[figure] / before[figure])
+    while (runs.length < pairs && !isEnough?.(ratiosOf('cpuMicros'))) {
+      runs.push(await runPair(recorded, join(folder, 'pair'), options))
+      say(`${load.name}: pair ${runs.length} of ${pairs}: ${ratiosOf('cpuMicros').at(-1)?.toFixed(3)}`)
     }
     const transactions = rounds * load.roundBlocks * load.blockTransactions
     const costOf = ({ name }: Checkout, index: number): BuildCost => {
       const own = runs.map(({ costs, verifyMicros }) => ({ ...(costs[index] as Cost), verifyMicros }))
-      const v = median(own.map(({ cpuMicros, verifyMicros }) => cpuMicros / transactions / verifyMicros))
-      return { name, v, rssMiB: median(own.map(({ rssMiB }) => rssMiB)) }
+      return {
+        name,
+        v: median(own.map((it) => it.cpuMicros / transactions / it.verifyMicros)),
+        mainV: median(own.map((it) => it.mainMicros / transactions / it.verifyMicros)),
+        writtenBytes: median(own.map((it) => it.writtenBytes / transactions)),
+        rssMiB: median(own.map((it) => it.rssMiB)),
+      }
     }
-    const ratio = spreadOf(runs.map((run) => run.ratio))
+    const ratios = {
+      ratio: spreadOf(ratiosOf('cpuMicros')),
+      mainRatio: spreadOf(ratiosOf('mainMicros')),
+      writtenRatio: spreadOf(ratiosOf('writtenBytes')),
+    }
     const verifyMicros = median(runs.map((run) => run.verifyMicros))
     const machine = { verifyMicros, node: process.versions.node, shaInstructions: usesShaInstructions() }
-    return { load: load.name, ratio, builds: builds.map(costOf), ...machine }
+    return { load: load.name, ...ratios, builds: builds.map(costOf), ...machine }
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }
@@ -177,10 +204,17 @@ export async function steadyAgainst(
   }
 }
 
-export function steadyText({ load, ratio, builds }: SteadyResult): string {
-  const [middle, min, max] = [ratio.median, ratio.min, ratio.max].map((it) => it.toFixed(3))
-  const costs = builds.map(
-    ({ name, v, rssMiB }) => `  ${name}: ${v.toFixed(3)} v per transaction, ${rssMiB.toFixed(0)} MiB`,
-  )
-  return [`${load}: ${middle} times the CPU time (${min} to ${max})`, ...costs].join('\n')
+const ratioText = ({ median, min, max }: Spread, what: string): string =>
+  `${median.toFixed(3)} times ${what} (${min.toFixed(3)} to ${max.toFixed(3)})`
+
+export function steadyText({ load, ratio, mainRatio, writtenRatio, builds }: SteadyResult): string {
+  const costs = builds.map(({ name, v, mainV, writtenBytes, rssMiB }) => {
+    const time = `${v.toFixed(3)} v per transaction, ${mainV.toFixed(3)} of them on the main thread`
+    return `  ${name}: ${time}, ${writtenBytes.toFixed(0)} bytes written, ${rssMiB.toFixed(0)} MiB`
+  })
+  return [
+    `${load}: ${ratioText(ratio, 'the CPU time')}`,
+    `  ${ratioText(mainRatio, 'that of the main thread')}, ${ratioText(writtenRatio, 'the bytes written')}`,
+    ...costs,
+  ].join('\n')
 }

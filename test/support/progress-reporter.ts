@@ -34,7 +34,8 @@ export default class ProgressReporter implements Reporter {
     this.#done += 1
     if (module.state() === 'failed') this.#failed += 1
     const { duration } = module.diagnostic()
-    if (duration > LONG_FILE_MS) process.stdout.write(`${module.relativeModuleId} took ${Math.round(duration / 1_000)} s\n`)
+    if (duration > LONG_FILE_MS)
+      process.stdout.write(`${module.relativeModuleId} took ${Math.round(duration / 1_000)} s\n`)
   }
 
   /** Passes on why tests are skipped, once per reason. */

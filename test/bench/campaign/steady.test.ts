@@ -38,6 +38,16 @@ it('the steady-state benchmark compares a build with itself on a recorded load, 
     expect(figure).toBeGreaterThan(0)
 })
 
+it('the steady-state benchmark runs with a worker, and reports the main thread and the bytes written apart', async () => {
+  const options = { rounds: 1, pairs: 1, keep: folder }
+  const { builds } = await measureSteady([own, own], load, { ...options, workers: 1 }, () => {})
+  for (const { v, mainV, writtenBytes } of builds) {
+    expect(mainV).toBeGreaterThan(0)
+    expect(mainV).toBeLessThan(v)
+    expect(writtenBytes).toBeGreaterThan(1_000)
+  }
+})
+
 it('the steady-state benchmark runs the signed load, whose first batch flow control could split', async () => {
   const { ratio } = await measureSteady([own, own], LOADS.signed, { rounds: 1, pairs: 1, keep: folder }, () => {})
   expect(ratio.median).toBeGreaterThan(0)
