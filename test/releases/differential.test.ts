@@ -64,7 +64,7 @@ describe.each(COMPARED)('this build and the release %s', async (release) => {
   })
 })
 
-const SAMPLE_CALLS = 6_000
+const SAMPLE_CALLS = 8_000
 const FULL_CALLS = 100_000
 /** Calls to each contract. A seed's network always runs to its end. */
 const CALLS = count('ETALON_CALLS', isCampaign ? FULL_CALLS : SAMPLE_CALLS)

@@ -27,8 +27,9 @@ function date(world: World): string {
 const registerDcc: Drafter = (world) => {
   const old = someDcc(world)
   const day = world.mostly('2026-02-28', date(world))
+  const identifier = world.mostly(`${world.name('DCC')} ${world.text()}`, old?.identifier ?? 'DCC')
   const args = {
-    identifier: world.mostly(`${world.name('DCC')} ${world.text()}`, old?.identifier ?? 'DCC'),
+    identifier: world.chance(0.03) ? '€'.repeat(world.near(133)) : identifier,
     hash: world.mostly(sha256(world.name('file')), world.hash()),
     schemaVersion: world.pick(['3.3.0', '2.4.0-rc.1']),
     laboratory: world.text(),
