@@ -41,7 +41,8 @@ const createCohort: Drafter = (world) => {
   const key = world.some<records.PaillierKeyRecord>('privacy/keys')
   const filling = someCohort(world, ({ closed, minimum }) => closed === null && minimum < 10)
   if (key === undefined || (filling !== undefined && world.chance(0.7))) return undefined
-  const minimum = world.near(settingsOf(world.driver, 'privacy').cohortSizeMin ?? 5)
+  const least = settingsOf(world.driver, 'privacy').cohortSizeMin ?? 5
+  const minimum = world.mostly(least, least - 1, least + 1)
   const unit = world.mostly('\\watt\\hour', unitText(world))
   const args = { cohort: world.name('street'), key: key.key, minimum, valueMax: world.mostly(9, 4), unit }
   return { from: key.organization, args }
@@ -113,7 +114,7 @@ export const PRIVACY: Repertoire = {
       },
     ],
     openCohort: [2, openCohort],
-    registerRecipient: [2, (world) => ({ args: { publicKey: world.hash() } })],
+    registerRecipient: [2, (world) => ({ args: { publicKey: world.hash().replace(/..$/, world.mostly('7f', '$&')) } })],
     publish: [2, publish],
     destroyKey: [2, destroyKey],
   },
