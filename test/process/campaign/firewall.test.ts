@@ -33,7 +33,7 @@ it.skipIf(!canRun)(
     writeFileSync(at('nginx.conf'), `events {} http { access_log off; ${folders.join(' ')}\n${site} }`)
     writeFileSync(at('replica.json'), shown('json'))
     const env = { PATH, NODE_COMPILE_CACHE, NGINX_BIN, SQUID_ROOT, HOME: at(''), NODE: process.execPath, CLI: BUILT }
-    const run = spawn('unshare', [...UNSHARE, 'bash', '-E', resolve('test/process/slow/firewall.sh')], {
+    const run = spawn('unshare', [...UNSHARE, 'bash', '-E', resolve('test/process/campaign/firewall.sh')], {
       cwd: at(''),
       env,
     })
