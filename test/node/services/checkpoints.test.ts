@@ -70,11 +70,11 @@ const tip = () => network.get(0).replica.finalHeight
 const status = () => network.modules[0].logs.status(network.get(0).replica)
 const quietly = () => network.append(0, 'other traffic')
 
-/** Adds blocks until a checkpoint above the current tip is stable. */
+/** Adds blocks until a checkpoint above the current tip is stable in every replica's ledger. */
 async function nextStable(addBlock: () => Promise<unknown>) {
   const height = (Math.floor(tip() / EVERY) + 1) * EVERY
   while (tip() < height) await addBlock()
-  await until(() => stableHeight() >= height, `checkpoint ${height} is stable`)
+  await until(() => network.replicas.every((_, id) => stableHeight(id) >= height), `checkpoint ${height} is stable`)
 }
 
 describe('one service', () => {
