@@ -1,4 +1,5 @@
 import { compareBytes, toHex } from '../bytes.ts'
+import { slabBytes } from '../slab.ts'
 import type { EcdsaCurve } from './curve-names.ts'
 import { CURVES } from './curves.ts'
 
@@ -54,7 +55,7 @@ export function signatureFromDer(curve: EcdsaCurve, der: Uint8Array): Uint8Array
   if (der.length > DER_BYTES_MAX || der[0] !== SEQUENCE || der[start - 1] !== length) return undefined
   if (length >= 0x80 !== (start === 3)) return undefined // not minimal
   const { bytes } = CURVES[curve]
-  const compact = new Uint8Array(2 * bytes)
+  const compact = slabBytes(2 * bytes)
   const afterR = readInteger(der, start, compact.subarray(0, bytes))
   if (afterR === undefined) return undefined
   if (readInteger(der, afterR, compact.subarray(bytes)) !== der.length) return undefined

@@ -2,7 +2,6 @@ import { createPublicKey, type KeyObject, verify } from 'node:crypto'
 import { createRequire } from 'node:module'
 import type sodiumNative from 'sodium-native'
 import type { EcdsaCurve } from './curve-names.ts'
-import { CURVES } from './curves.ts'
 import { setDefaultSuite } from './default-suite.ts'
 import { compactSignature, type EcdsaScheme, isPointForm } from './ecdsa.ts'
 import { passesGate } from './ed25519-gate.ts'
@@ -20,7 +19,13 @@ const KEY_CACHE_BYTES_MAX = 64 * 1024 * 1024
 /** Estimated memory per imported key, including its cache name. Most of it is allocated by OpenSSL. */
 const KEY_BYTES = 2_800
 
-const ED25519_SPKI_PREFIX = Buffer.from('302a300506032b6570032100', 'hex')
+/** The names that OpenSSL has for curves, where they differ from ours. */
+const OPENSSL_NAMES: Partial<Record<EcdsaCurve, string>> = {
+  p256: 'prime256v1',
+  p384: 'secp384r1',
+  p521: 'secp521r1',
+  secp192r1: 'prime192v1',
+}
 
 let keys = new KeyCache<KeyObject>(Math.floor(KEY_CACHE_BYTES_MAX / KEY_BYTES))
 
@@ -29,31 +34,25 @@ export function resizeKeyCache(bytesMax: number): void {
   keys = new KeyCache(Math.floor(bytesMax / KEY_BYTES))
 }
 
-/**
- * Imports a public key, or returns it from the cache. Returns `undefined` if OpenSSL rejects it.
- * @param prefix the DER bytes that precede the point in a SubjectPublicKeyInfo
- */
-function keyOf(curve: EcdsaCurve | 'ed25519', point: Uint8Array, prefix: Uint8Array): KeyObject | undefined {
-  const bytes = Buffer.from(point.buffer, point.byteOffset, point.length)
-  return keys.get(`${curve} ${bytes.toString('latin1')}`, () => {
-    try {
-      // Import uncompressed P-256 keys as JWK, because OpenSSL 3.0 is slow to find its DER decoder. Other keys use DER,
-      // since a JWK is validated with a point multiplication, which is only fast on P-256.
-      if (curve !== 'p256' || point.length !== 65)
-        return createPublicKey({ key: Buffer.concat([prefix, bytes]), format: 'der', type: 'spki' })
-      const [x, y] = [bytes.toString('base64url', 1, 33), bytes.toString('base64url', 33)]
-      return createPublicKey({ key: { kty: 'EC', crv: 'P-256', x, y }, format: 'jwk' })
-    } catch {
-      return undefined
-    }
-  })
+/** Imports an Ed25519 key, or a point in the encoding of SEC 1. Returns `undefined` if OpenSSL rejects it. */
+export function importKey(curve: EcdsaCurve | 'ed25519', key: Uint8Array): KeyObject | undefined {
+  try {
+    if (curve === 'ed25519') return createPublicKey({ key, format: 'raw-public', asymmetricKeyType: curve })
+    const namedCurve = OPENSSL_NAMES[curve] ?? curve
+    return createPublicKey({ key, format: 'raw-public', asymmetricKeyType: 'ec', namedCurve })
+  } catch {
+    return undefined
+  }
 }
 
-function ecdsaKey(curve: EcdsaCurve, point: Uint8Array): KeyObject | undefined {
-  if (!isPointForm(curve, point)) return undefined
-  const { bytes, spki } = CURVES[curve]
-  return keyOf(curve, point, point.length === bytes + 1 ? spki.compressed : spki.uncompressed)
+/** Like `importKey`, through the cache. */
+function keyOf(curve: EcdsaCurve | 'ed25519', point: Uint8Array): KeyObject | undefined {
+  const bytes = Buffer.from(point.buffer, point.byteOffset, point.length)
+  return keys.get(`${curve} ${bytes.toString('latin1')}`, () => importKey(curve, point))
 }
+
+const ecdsaKey = (curve: EcdsaCurve, point: Uint8Array): KeyObject | undefined =>
+  isPointForm(curve, point) ? keyOf(curve, point) : undefined
 
 const inOpenSsl = new Map<EcdsaCurve, boolean>()
 
@@ -81,10 +80,10 @@ function probe({ scheme, key: point, message, signature }: GoodSignature): boole
 
 function verifyEcdsa(scheme: EcdsaScheme, publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean {
   if (!isInOpenSsl(scheme.curve)) return nobleSuite.verifyEcdsa(scheme, publicKey, message, signature)
-  const compact = compactSignature(scheme, signature)
-  if (compact === undefined) return false
+  if (compactSignature(scheme, signature) === undefined) return false
   const key = ecdsaKey(scheme.curve, publicKey)
-  return key !== undefined && verify(scheme.hash, message, { key, dsaEncoding: 'ieee-p1363' }, compact)
+  if (key === undefined) return false
+  return verify(scheme.hash, message, scheme.encoding === 'der' ? key : { key, dsaEncoding: 'ieee-p1363' }, signature)
 }
 
 const P256_COMPACT: EcdsaScheme = { curve: 'p256', hash: 'sha256', encoding: 'compact' }
@@ -102,7 +101,7 @@ function verifyP256(publicKey: Uint8Array, message: Uint8Array, signature: Uint8
 export function verifyEd25519OpenSsl(publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean {
   if (publicKey.length !== 32 || signature.length !== 64) return false
   if (!passesGate(publicKey) || !passesGate(signature.subarray(0, 32))) return false
-  const key = keyOf('ed25519', publicKey, ED25519_SPKI_PREFIX)
+  const key = keyOf('ed25519', publicKey)
   return key !== undefined && verify(null, message, key, signature)
 }
 

@@ -1,4 +1,4 @@
-import { utf8 } from '../../../../base/bytes.ts'
+import { slabUtf8 } from '../../../../base/slab.ts'
 import { parseOcmf } from '../ocmf.ts'
 import { type OcmfDialect, PLAIN_OCMF } from '../ocmf-readings.ts'
 import { isProblem, type Problem } from '../problem.ts'
@@ -33,7 +33,7 @@ export function readOcmf(text: string, dialect: OcmfDialect): MeterRecord | Prob
   const { payload, signature, scheme, context, gatewaySerial, meterSerial, isDer } = record
   const { counter, readings, notes, isVersionKnown } = record
   return {
-    seals: [{ bytes: utf8(payload), signature, scheme }],
+    seals: [{ bytes: slabUtf8(payload), signature, scheme }],
     publicKey: undefined,
     stream: `ocmf-${context}`,
     counter,
