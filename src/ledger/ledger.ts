@@ -165,6 +165,10 @@ export class LevelLedger implements Ledger {
     return this.#state.get(key)
   }
 
+  getTextOrBytes(key: string): string | Uint8Array | undefined {
+    return this.#state.getTextOrBytes(key)
+  }
+
   prefetch(keys: readonly string[]): Promise<void> {
     return this.#state.prefetch(keys)
   }

@@ -191,6 +191,8 @@ export interface StateChange {
 export interface StateReader {
   /** Returns the value of a key, or `undefined` if there is none. */
   get(key: string): Uint8Array | undefined
+  /** Like `get`, but returns a value as text if it is at hand in that form, which saves decoding its UTF-8. */
+  getTextOrBytes?(key: string): string | Uint8Array | undefined
 }
 
 /** A key of the state with its value. */

@@ -56,7 +56,6 @@ describe('the page journal', () => {
       const plain = memoryDatabase()
       const reference = await openWith({ database: plain }, NEVER)
       let database = memoryDatabase()
-      // Without a cache, a run does not know which slots it has changed.
       const options = () => ({ ...ALWAYS, treeCacheBytesMax: random.pick([1_000, 2 ** 25]) })
       let ledger = await openWith({ database }, options())
       const formats = new Set<number | undefined>()

@@ -74,3 +74,12 @@ it('the state cache returns arbitrary bytes unchanged, and treats an empty value
   values.written([{ key: 'a', value: undefined }])
   expect([values.get('a'), singles]).toEqual([undefined, ['a']])
 })
+
+it('the state cache holds text as a string, and returns its bytes unchanged', () => {
+  const { values, text, write } = slowRows({ a: '1' })
+  expect(text('a')).toBe('1')
+  for (const value of ['\ufeffä€😀\ufffd', '']) {
+    write('a', value)
+    expect([values.getTextOrBytes('a'), [...values.get('a')]]).toEqual([value, [...utf8(value)]])
+  }
+})

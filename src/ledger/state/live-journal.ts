@@ -1,7 +1,6 @@
 import { putFormat } from '../ledger-format.ts'
 import type { Database, WriteBatch } from '../level/database.ts'
 import { type JournalSizes, PageJournal, type Pages } from './page-journal.ts'
-import type { StatePage } from './state-page.ts'
 
 /**
  * Tracks an open ledger's page journal across writes.
@@ -32,12 +31,9 @@ export class LiveJournal {
     return this.#ofRun
   }
 
-  /**
-   * Adds a run's changed pages to its write batch.
-   * @param before returns a page's previous version, if it is cached
-   */
-  stage(batch: WriteBatch, changed: Pages, before: (path: string) => StatePage | undefined): void {
-    this.#ofRun = this.#ofTip.next(batch, changed, before, this.#sizes)
+  /** Adds the changed pages of a run's blocks to its write batch. */
+  stage(batch: WriteBatch, run: readonly Pages[]): void {
+    this.#ofRun = this.#ofTip.next(batch, run, this.#sizes)
     const { isEmpty } = this.#ofRun
     if (isEmpty !== this.#ofTip.isEmpty) putFormat(batch, this.#database, { hasJournal: !isEmpty })
   }

@@ -11,13 +11,15 @@ export interface MovedKey {
 }
 
 /** The difference between the rows of two states. */
-export interface StateRows {
+interface StateRows {
   readonly changes: readonly StateChange[]
   /** Pages to write, by path; `undefined` removes a page. */
   readonly pages: ReadonlyMap<string, StatePage | undefined>
   /** Added and removed keys, with their hashes. */
   readonly moved: readonly MovedKey[]
 }
+
+export type ValueRows = Omit<StateRows, 'pages'>
 
 /**
  * An uncommitted version of the state tree: a new root, and the pages that differ from the state it builds on. That is
@@ -79,17 +81,15 @@ export class StagedTree implements StagedState, StateRows {
   }
 }
 
-/** Merges the rows of several consecutive staged states. Omits rows that a later state overwrites. */
-export function mergedRows(run: readonly StateRows[]): StateRows {
+/** Merges the changed values of consecutive staged states. Omits those that a later state overwrites. */
+export function mergedValues(run: readonly ValueRows[]): ValueRows {
   const [only] = run
   if (run.length === 1 && only !== undefined) return only
   const changes = new Map<string, StateChange>()
-  const pages = new Map<string, StatePage | undefined>()
   const moved = new Map<string, MovedKey>()
   for (const rows of run) {
     for (const change of rows.changes) changes.set(change.key, change)
-    for (const [path, page] of rows.pages) pages.set(path, page)
     for (const move of rows.moved) moved.set(move.key, move)
   }
-  return { changes: [...changes.values()], pages, moved: [...moved.values()] }
+  return { changes: [...changes.values()], moved: [...moved.values()] }
 }

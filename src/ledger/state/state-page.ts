@@ -10,6 +10,7 @@ import { NodeBatch } from './node-batch.ts'
 export type Slot = Uint8Array | undefined
 
 export const PAGE_SLOTS = 16
+export const ALL_SLOTS = 2 ** PAGE_SLOTS - 1
 const LEAF_LENGTH = 64
 const BITMAPS_LENGTH = 4
 
@@ -19,6 +20,11 @@ const BITMAPS_LENGTH = 4
 const MEMO_SLOTS_MIN = 4
 const MEMO_LENGTH = PAGE_SLOTS * HASH_LENGTH
 
+/** Approximate memory of a page's objects, in bytes. */
+const OBJECT_BYTES = 400
+/** The weight of a page that is full of leaves. */
+export const PAGE_WEIGHT_MAX = OBJECT_BYTES + BITMAPS_LENGTH + PAGE_SLOTS * LEAF_LENGTH + MEMO_LENGTH
+
 /** Number of pages that are hashed in one batch. */
 const BATCH_PAGES = 32
 /** The nodes waiting to be hashed, in dependency order: first the leaves, then the inner nodes level by level. */
@@ -26,12 +32,6 @@ const leafBatch = new NodeBatch(LEAF_TAG, BATCH_PAGES * PAGE_SLOTS)
 const batches = [leafBatch, ...[8, 4, 2, 1].map((nodes) => new NodeBatch(NODE_TAG, BATCH_PAGES * nodes))]
 
 export const isLeaf = (slot: Uint8Array): boolean => slot.length === LEAF_LENGTH
-
-/**
- * Returns whether a page is in the top four page levels. There are at most 4,369 such pages, and a replica keeps them
- * in memory.
- */
-export const isUpperPage = (path: string): boolean => path.length < 4
 
 /** Returns the 4 bits of a key hash that select the slot in a page at the given depth. */
 export function slotOf(keyHash: Uint8Array, pageDepth: number): number {
@@ -90,8 +90,11 @@ export class StatePage {
   readonly #occupied: number
   /** Bit i is set if the hash of inner node i is cached. */
   #known = 0
+  /** A bitmap of the slots in which the page may differ from the one that it replaces in the tree. */
+  readonly changedSlots: number
 
-  private constructor(leaves: number, branches: number) {
+  private constructor(leaves: number, branches: number, changedSlots = ALL_SLOTS) {
+    this.changedSlots = changedSlots
     this.#leaves = leaves
     this.#occupied = leaves | branches
     const length = encodedLength(leaves, branches)
@@ -127,21 +130,6 @@ export class StatePage {
     return this.#data.subarray(0, this.#offset(PAGE_SLOTS))
   }
 
-  /** Returns the bitmap of the slots in which another page differs. */
-  differences(other: StatePage): number {
-    const [own, others] = [this.#data, other.#data]
-    let changed = (this.#occupied ^ other.#occupied) | (this.#leaves ^ other.#leaves)
-    for (let rest = this.#occupied & ~changed; rest !== 0; rest &= rest - 1) {
-      const index = 31 - Math.clz32(rest & -rest)
-      const [at, length] = [this.#offset(index), this.#slotLength(index)]
-      const shift = other.#offset(index) - at
-      let i = at
-      while (i < at + length && own[i] === others[i + shift]) i += 1
-      if (i < at + length) changed |= 1 << index
-    }
-    return changed
-  }
-
   /** Returns the encoded length of a partial page that contains only the slots in the bitmap `slots`. */
   partLength(slots: number): number {
     return encodedLength(this.#leaves & slots, this.#occupied & ~this.#leaves & slots)
@@ -154,9 +142,10 @@ export class StatePage {
       target.writeUInt16BE(this.#leaves & slots, from),
     )
     for (let rest = this.#occupied & slots; rest !== 0; rest &= rest - 1) {
-      const slot = this.slot(31 - Math.clz32(rest & -rest)) as Uint8Array
-      target.set(slot, at)
-      at += slot.length
+      const index = 31 - Math.clz32(rest & -rest)
+      const length = this.#slotLength(index)
+      copyFew(this.#data, this.#offset(index), length, target, at)
+      at += length
     }
     return at
   }
@@ -170,8 +159,9 @@ export class StatePage {
   /**
    * Returns a copy of the page with changed slots.
    * @param changed a bitmap of the slots to change. If bit i is set, slot i becomes `slots[i]`
+   * @param isNew whether the tree has no page in the copy's place yet
    */
-  with(changed: number, slots: readonly Slot[]): StatePage {
+  with(changed: number, slots: readonly Slot[], isNew = false): StatePage {
     let leaves = this.#leaves & ~changed
     let branches = this.#occupied & ~this.#leaves & ~changed
     for (let rest = changed; rest !== 0; rest &= rest - 1) {
@@ -180,7 +170,7 @@ export class StatePage {
       if (slot !== undefined && isLeaf(slot)) leaves |= bit
       else if (slot !== undefined) branches |= bit
     }
-    const page = new StatePage(leaves, branches)
+    const page = new StatePage(leaves, branches, isNew ? ALL_SLOTS : changed)
     if (leaves === this.#leaves && page.#occupied === this.#occupied) this.#replaceSlots(page.#data, changed, slots)
     else this.#copySlots(page.#data, changed, slots)
     if (page.#hasMemo() && this.#hasMemo()) page.#known = this.#known & ~nodesAbove(changed)
@@ -231,6 +221,11 @@ export class StatePage {
     return (this.#leaves & bit) === 0 ? HASH_LENGTH : LEAF_LENGTH
   }
 
+  /** Returns whether a slot holds the hash of another page. */
+  isBranch(index: number): boolean {
+    return this.#slotLength(index) === HASH_LENGTH
+  }
+
   slot(index: number): Slot {
     const length = this.#slotLength(index)
     if (length === 0) return undefined
@@ -275,7 +270,7 @@ export class StatePage {
       const part = links.slice(from, from + BATCH_PAGES)
       for (const batch of batches) batch.clear()
       const cached = part.map(({ page, parent, slot }) => {
-        assert(parent.#slotLength(slot) === HASH_LENGTH, 'a page must be a branch of its parent')
+        assert(parent.isBranch(slot), 'a page must be a branch of its parent')
         assert((parent.#known & nodesAbove(1 << slot)) === 0, 'a parent must be hashed after its branches')
         return page.#planHash(0, PAGE_SLOTS, parent.#data, parent.#offset(slot))
       })
@@ -313,6 +308,6 @@ export class StatePage {
 
   /** Returns the approximate memory use in bytes, for the cache's size limit. */
   weight(): number {
-    return 400 + this.#data.length
+    return OBJECT_BYTES + this.#data.length
   }
 }

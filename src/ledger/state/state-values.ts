@@ -1,11 +1,11 @@
-import { utf8 } from '../../base/bytes.ts'
+import { fromUtf8, utf8 } from '../../base/bytes.ts'
 import type { StateChange } from '../../protocol/ports.ts'
 import { putRow } from '../blocks/block-store.ts'
 import { stateHashKey, stateKey } from '../keyspaces.ts'
 import type { RowReader, WriteBatch } from '../level/database.ts'
 import { openRow, readRow } from '../level/rows.ts'
 import { Cache } from './cache.ts'
-import type { StateRows } from './staged-tree.ts'
+import type { ValueRows } from './staged-tree.ts'
 
 /**
  * Size of the value cache, in bytes. Each of its two generations gets half, which holds the state needed to process
@@ -16,13 +16,17 @@ const CACHE_BYTES_MAX = 60 * 1024 * 1024
 const ENTRY_BYTES = 120
 
 /**
- * A value stored as a Latin-1 string, which takes far less memory than a buffer. `null` means that the key does not
- * exist.
+ * A value as text, which takes far less memory than a buffer, or as bytes if it is not UTF-8. `null` means that the key
+ * does not exist.
  */
-type Packed = string | null
+type Cached = string | Uint8Array | null
 
-const pack = (value: Uint8Array | undefined): Packed =>
-  value === undefined ? null : Buffer.from(value.buffer, value.byteOffset, value.length).toString('latin1')
+const cachedOf = (value: Uint8Array | undefined): Cached =>
+  value === undefined ? null : (fromUtf8(value) ?? new Uint8Array(value))
+
+/** V8 needs two bytes per character if a text has any beyond Latin-1. */
+const bytesOf = (value: Cached): number =>
+  (typeof value === 'string' && /[^\0-\xff]/.test(value) ? 2 : 1) * (value?.length ?? 0)
 
 /** Throws if a value that was read from the disk is not the current one. */
 type CheckValue = (key: string, value: Uint8Array | undefined) => void
@@ -36,7 +40,7 @@ type CheckValue = (key: string, value: Uint8Array | undefined) => void
 export class StateValues {
   readonly #reader: () => RowReader
   readonly #check: CheckValue
-  readonly #cache = new Cache<Packed>(CACHE_BYTES_MAX, (value, key) => ENTRY_BYTES + key.length + (value?.length ?? 0))
+  readonly #cache = new Cache<Cached>(CACHE_BYTES_MAX, (value, key) => ENTRY_BYTES + key.length + bytesOf(value))
   /**
    * Maps each key that is being prefetched to the prefetch that requested it, identified by its array of keys. A write
    * removes the keys that it changes from this map, so that the prefetch does not cache their stale values.
@@ -50,12 +54,20 @@ export class StateValues {
   }
 
   get(key: string): Uint8Array | undefined {
-    const cached = this.#cache.get(key)
-    if (cached !== undefined) return cached === null ? undefined : Buffer.from(cached, 'latin1')
-    const value = readRow(this.#reader(), stateKey(key))
-    this.#check(key, value)
-    if (isCacheable(key)) this.#cache.set(key, pack(value))
-    return value
+    const value = this.getTextOrBytes(key)
+    return typeof value === 'string' ? Buffer.from(value) : value
+  }
+
+  getTextOrBytes(key: string): string | Uint8Array | undefined {
+    let cached = this.#cache.get(key)
+    if (cached === undefined) {
+      const value = readRow(this.#reader(), stateKey(key))
+      this.#check(key, value)
+      cached = cachedOf(value)
+      if (isCacheable(key)) this.#cache.set(key, cached)
+    }
+    // The caller may change the bytes.
+    return cached instanceof Uint8Array ? Buffer.from(cached) : (cached ?? undefined)
   }
 
   /** Reads the keys into the cache. Never rejects: `get` reads a damaged row again, and reports it. */
@@ -71,7 +83,7 @@ export class StateValues {
         const stored = values[i]
         const value = stored && openRow(rows[i] as Buffer, stored)
         this.#check(key, value)
-        this.#cache.set(key, pack(value))
+        this.#cache.set(key, cachedOf(value))
       }
     } catch {
       // Leave the remaining keys uncached.
@@ -83,7 +95,7 @@ export class StateValues {
   written(changes: readonly StateChange[]): void {
     for (const { key, value } of changes) {
       this.#awaited.delete(key)
-      if (this.#cache.has(key)) this.#cache.set(key, pack(value))
+      if (this.#cache.has(key)) this.#cache.set(key, cachedOf(value))
     }
   }
 }
@@ -95,7 +107,7 @@ export class StateValues {
 const isCacheable = (key: string): boolean => key.isWellFormed()
 
 /** Adds a staged state's changed values to a batch, along with the rows that map key hashes back to keys. */
-export function putValues(batch: WriteBatch, { changes, moved }: StateRows): void {
+export function putValues(batch: WriteBatch, { changes, moved }: ValueRows): void {
   for (const { key, value } of changes) {
     if (value === undefined) batch.del(stateKey(key))
     else putRow(batch, stateKey(key), value)

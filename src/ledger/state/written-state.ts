@@ -10,7 +10,7 @@ import type { RowReader, WriteBatch } from '../level/database.ts'
 import { openRow } from '../level/rows.ts'
 import type { LiveJournal } from './live-journal.ts'
 import { checkValue, proveKey } from './prove-key.ts'
-import { mergedRows, StagedTree } from './staged-tree.ts'
+import { mergedValues, StagedTree } from './staged-tree.ts'
 import { StateTree } from './state-tree.ts'
 import { putValues, StateValues } from './state-values.ts'
 
@@ -52,6 +52,10 @@ export class WrittenState {
     return this.#modules.marks.readingState(() => this.#values.get(key))
   }
 
+  getTextOrBytes(key: string): string | Uint8Array | undefined {
+    return this.#modules.marks.readingState(() => this.#values.getTextOrBytes(key))
+  }
+
   prefetch(keys: readonly string[]): Promise<void> {
     return this.#modules.access.read(this.#values.prefetch(keys))
   }
@@ -86,9 +90,12 @@ export class WrittenState {
   /** Adds a run's staged states to its batch. Call `commit` once that batch is written. */
   put(batch: WriteBatch, staged: readonly StagedTree[]): { changes: readonly StateChange[]; commit: () => void } {
     const { journal } = this.#modules
-    const rows = mergedRows(staged)
+    const rows = mergedValues(staged)
     putValues(batch, rows)
-    journal.stage(batch, rows.pages, (path) => this.tree.cached(path))
+    journal.stage(
+      batch,
+      staged.map(({ pages }) => pages),
+    )
     const commit = (): void => {
       this.#values.written(rows.changes)
       journal.written()
