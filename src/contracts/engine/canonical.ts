@@ -52,7 +52,30 @@ function thrownText(thrown: unknown): string {
  * the key `__proto__`, and nesting deeper than `JSON_DEPTH_MAX`
  */
 export function encodeCanonical(value: Json): string {
-  return encode(value, 0)
+  const text = isInOrder(value, 0) ? JSON.stringify(value) : undefined
+  // `JSON.stringify` escapes a lone surrogate instead of rejecting it.
+  return text === undefined || text.includes('\\ud') ? encode(value, 0) : text
+}
+
+/**
+ * Returns whether `JSON.stringify`, which is twice as fast as `encode`, writes a value canonically. That holds for valid
+ * values whose keys are already sorted.
+ */
+function isInOrder(value: unknown, depth: number): boolean {
+  if (typeof value === 'string' || typeof value === 'boolean' || value === null) return true
+  if (typeof value === 'number') return numberProblem(value) === undefined
+  if (typeof value !== 'object' || depth >= JSON_DEPTH_MAX || 'toJSON' in value) return false
+  if (Array.isArray(value)) {
+    for (let i = 0; i < value.length; i++) if (!isInOrder(value[i], depth + 1)) return false
+    return true
+  }
+  if (Object.getPrototypeOf(value) !== Object.prototype) return false
+  let previous = ''
+  for (const key in value) {
+    if (key <= previous || key === '__proto__' || !isInOrder(value[key as keyof object], depth + 1)) return false
+    previous = key
+  }
+  return true
 }
 
 /**
@@ -61,7 +84,7 @@ export function encodeCanonical(value: Json): string {
  * const hash = ctx.crypto.sha256(canonicalBytes({ id, gram: 500 }))
  */
 export function canonicalBytes(value: Json): Uint8Array {
-  return utf8(encode(value, 0))
+  return utf8(encodeCanonical(value))
 }
 
 /** Describes why a number is invalid. Returns `undefined` for a safe integer other than -0. */
