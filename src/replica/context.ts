@@ -26,7 +26,7 @@ export interface ReplicaModules {
   readonly keys: KeyRing
   readonly verifier: SignatureVerifier
   readonly transport: Transport
-  /** Worker threads for running contract tasks ahead of execution. If absent, the tasks run inline. */
+  /** Worker threads for running contract tasks ahead of execution. If absent, the main thread runs them. */
   readonly workers?: TaskWorkers | undefined
   /** Forwards an observer's transactions to the voters. If absent, the observer only serves reads. */
   readonly forwarder?: Forwarder | undefined

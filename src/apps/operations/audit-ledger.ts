@@ -117,7 +117,7 @@ async function startStages(
   const count = verifyWorkersDefault()
   if (count === 0) return undefined
   const workers = new WorkerPool(count, { modules, contracts: await loadContracts(modules) })
-  const inMemory = { prefetch: async () => undefined, counters: { add: () => undefined } }
+  const inMemory = { prefetch: async () => undefined, pause: () => undefined, counters: { add: () => undefined } }
   return { workers, first: new FirstStage({ ...inMemory, clock: systemClock, runtime, workers }) }
 }
 

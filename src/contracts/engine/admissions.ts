@@ -1,3 +1,4 @@
+import type { CryptoSuite } from '../../base/crypto/suite.ts'
 import type { StateReader } from '../../protocol/ports.ts'
 import type { Height, Transaction } from '../../protocol/types/index.ts'
 import { BlockState, readText } from './block-state.ts'
@@ -28,14 +29,16 @@ export class Admissions {
   readonly #identity: SystemContracts['identity']
   readonly #registry: Registry
   readonly #versions: Versions
+  readonly #suite: CryptoSuite
   /**
-   * Results of the stateless checks, by transaction. Only `ahead` stores them. `admit` does not, because keeping the
-   * parsed arguments would cost more than parsing them again.
+   * Results of the stateless checks, by transaction. They are kept only for methods that have a task. For the others,
+   * keeping the parsed arguments would cost more than parsing them again.
    */
   readonly #judged = new WeakMap<Transaction, Judged>()
   #admission: Admission | undefined
 
-  constructor(identity: SystemContracts['identity'], registry: Registry, versions: Versions) {
+  constructor(identity: SystemContracts['identity'], registry: Registry, versions: Versions, suite: CryptoSuite) {
+    this.#suite = suite
     this.#identity = identity
     this.#registry = registry
     this.#versions = versions
@@ -57,9 +60,8 @@ export class Admissions {
         // A missing contract or damaged state is reported later, when execution reaches it.
         break
       }
-      const prepared = this.prepare(transaction, by)
-      this.#judged.set(transaction, { by, prepared })
-      const ahead = 'code' in prepared ? undefined : aheadOf(transaction, prepared)
+      const prepared = this.#prepareAndKeep(transaction, by)
+      const ahead = 'code' in prepared ? undefined : aheadOf(transaction, prepared, this.#suite)
       if (ahead !== undefined) found.push(ahead)
     }
     return found
@@ -67,7 +69,8 @@ export class Admissions {
 
   admit(transaction: Transaction, reader: StateReader, height: Height): RuntimeRefusal | undefined {
     const by = this.#contractFor(transaction.contract, this.#admissionAt(reader, height))
-    const prepared = this.prepare(transaction, by)
+    const hasTask = this.#registry.hasAhead(transaction.contract, transaction.method)
+    const prepared = hasTask ? this.#prepareAndKeep(transaction, by) : examine(transaction, by)
     if ('code' in prepared) return prepared
     const problem = prepared.entry.earlyProblem?.(prepared.args, transaction.args.length)
     if (problem !== undefined) return invalidArguments(problem)
@@ -103,9 +106,13 @@ export class Admissions {
     return registered
   }
 
-  /**
-   * Runs a transaction's stateless checks, or reuses the result from `ahead` if it is for the same contract version.
-   */
+  #prepareAndKeep(transaction: Transaction, by: Registered | undefined): Prepared {
+    const prepared = this.prepare(transaction, by)
+    this.#judged.set(transaction, { by, prepared })
+    return prepared
+  }
+
+  /** Runs a transaction's stateless checks, or reuses an earlier result if it is for the same contract version. */
   prepare(transaction: Transaction, by: Registered | undefined): Prepared {
     const judged = this.#judged.get(transaction)
     return judged !== undefined && judged.by === by ? judged.prepared : examine(transaction, by)

@@ -111,8 +111,8 @@ export class BlockState {
 }
 
 export function readText(reader: StateReader, key: string): Text {
-  const bytes = reader.get(key)
-  return bytes === undefined ? undefined : textOf(key, bytes)
+  const value = reader.getTextOrBytes === undefined ? reader.get(key) : reader.getTextOrBytes(key)
+  return typeof value === 'object' ? textOf(key, value) : value
 }
 
 /** @throws StateUnreadable if the value is not UTF-8 */

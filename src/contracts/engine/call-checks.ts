@@ -29,12 +29,12 @@ export function examine(
   }
   if (entry.definition.takesCommands === true) {
     if (countCommands(args) === undefined) return invalidArguments(`${contract} is a log, and takes packed commands`)
-    return { entry, args: null, ranAhead: undefined }
+    return { entry, args: null, ranAhead: undefined, readAhead: undefined }
   }
   const parsed = parseArguments(args)
   if ('problem' in parsed) return invalidArguments(parsed.problem)
   if (!entry.fits(parsed.value)) return unfit(entry, parsed.value)
-  return { entry, args: parsed.value, ranAhead: undefined }
+  return { entry, args: parsed.value, ranAhead: undefined, readAhead: undefined }
 }
 
 /** Checks the caller's roles and kind. Returns the caller if it may call the method, and otherwise the refusal. */

@@ -1,6 +1,6 @@
 import type { CryptoSuite } from '../../base/crypto/suite.ts'
 import type { Digest, Height, NetworkParameters, TimeMs } from '../../protocol/types/index.ts'
-import { type BlockState, parseValue, TransactionState } from './block-state.ts'
+import { type BlockState, TransactionState } from './block-state.ts'
 import { encodeCanonical } from './canonical.ts'
 import type {
   Caller,
@@ -18,7 +18,7 @@ import { ContractMistake } from './mistakes.ts'
 import { MUST_NOT_BE_ASYNC } from './promises.ts'
 import { type Entry, isCodeOf } from './registry.ts'
 import { type InForce, type Settings, settingsOf } from './settings.ts'
-import { inputText, type PreparedCall, runTask } from './task.ts'
+import { copyOfSuite, inputText, type PreparedCall, parseFor, runTask } from './task.ts'
 
 /**
  * Maximum number of events that one transaction may emit.
@@ -117,7 +117,7 @@ export class Call implements TaskContext {
   }
 
   #namespace(contract: string, readOnly = false): Namespace {
-    return new Namespace(contract, this.#overlay(), readOnly, this)
+    return new Namespace(contract, this.#overlay(), readOnly, this, this.#prepared)
   }
 
   /** The version of the contract being called. */
@@ -236,17 +236,6 @@ export function encodeOutput(value: Json): string {
 }
 
 /**
- * Returns a plain object that delegates to the suite. A spread would not work, because an embedding program's suite may
- * be a class instance.
- */
-export const copyOfSuite = (suite: CryptoSuite): CryptoSuite => ({
-  sha256: (data) => suite.sha256(data),
-  verifyEd25519: (...args) => suite.verifyEd25519(...args),
-  verifyP256: (...args) => suite.verifyP256(...args),
-  verifyEcdsa: (...args) => suite.verifyEcdsa(...args),
-})
-
-/**
  * Checks a refusal or event that a method or query uses without having declared it.
  * @throws RangeError unless the definition allows undeclared codes and this one has the form `<contract>/…`
  */
@@ -270,8 +259,10 @@ class Namespace implements MutableStateView {
   readonly #state: TransactionState
   readonly #readOnly: boolean
   readonly #call: Call
+  readonly #prepared: PreparedCall
 
-  constructor(contract: string, state: TransactionState, readOnly: boolean, call: Call) {
+  constructor(contract: string, state: TransactionState, readOnly: boolean, call: Call, prepared: PreparedCall) {
+    this.#prepared = prepared
     this.#prefix = `${contract}/`
     this.#state = state
     this.#readOnly = readOnly
@@ -284,7 +275,7 @@ class Namespace implements MutableStateView {
   }
 
   get<T extends Json = Json>(key: string): T | undefined {
-    return parseValue<T>(this.#state.text(this.#prefix + key))
+    return parseFor<T>(this.#prepared, this.#state.text(this.#prefix + key))
   }
 
   set(key: string, value: Json): void {

@@ -3,11 +3,12 @@ import type { CryptoSuite } from '../../base/crypto/suite.ts'
 import type { StateReader } from '../../protocol/ports.ts'
 import type { Digest, Genesis, Height, TimeMs } from '../../protocol/types/index.ts'
 import { parseValue, readText, StateUnreadable, textOf, viewOf } from './block-state.ts'
-import { assertReads, assertUnlisted, copyOfSuite, Refusal } from './call.ts'
+import { assertReads, assertUnlisted, Refusal } from './call.ts'
 import type { BlockQueryContext, Json, ListedEntry, Query } from './contract.ts'
 import { BAD_CURSOR } from './cursor.ts'
 import type { Entry } from './registry.ts'
 import { type Settings, settingsOf } from './settings.ts'
+import { copyOfSuite } from './task.ts'
 
 /** The state source for queries: a ledger, or a snapshot of one. */
 export interface QueryReader extends StateReader {

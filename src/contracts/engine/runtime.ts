@@ -75,7 +75,7 @@ class ContractRuntime implements Runtime {
     this.versions = this.#registry.names.flatMap((name) => this.#registry.versions(name).map(versionOf))
     this.logs = options.contracts.filter(isLog)
     this.#network = toHex(networkIdOf(options.suite.sha256, options.genesis))
-    this.#admissions = new Admissions(options.system.identity, this.#registry, this.#versions)
+    this.#admissions = new Admissions(options.system.identity, this.#registry, this.#versions, options.suite)
     const parts = { registry: this.#registry, versions: this.#versions, settings: this.#settings, supervisor }
     this.#executor = new BlockExecutor(options, { ...parts, admissions: this.#admissions, network: this.#network })
     this.contractSetHash = this.#executor.setAt(0, () => undefined).hash

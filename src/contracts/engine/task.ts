@@ -2,9 +2,9 @@ import { fromUtf8 } from '../../base/bytes.ts'
 import type { CryptoSuite } from '../../base/crypto/suite.ts'
 import type { StateReader, TaskJob } from '../../protocol/ports.ts'
 import type { Transaction } from '../../protocol/types/index.ts'
-import { viewOf } from './block-state.ts'
-import type { Method } from './contract.ts'
-import type { Entry } from './registry.ts'
+import { parseValue, readText } from './block-state.ts'
+import type { Json, Method, StateView } from './contract.ts'
+import { type Entry, runDirectly } from './registry.ts'
 
 /**
  * Runs a task. Its input and output always pass through JSON, so a handler cannot tell which thread ran it.
@@ -32,6 +32,17 @@ function frozen(value: unknown): unknown {
   return value
 }
 
+/**
+ * Returns a plain object that delegates to the suite. A spread would not work, because an embedding program's suite may
+ * be a class instance.
+ */
+export const copyOfSuite = (suite: CryptoSuite): CryptoSuite => ({
+  sha256: (data) => suite.sha256(data),
+  verifyEd25519: (...args) => suite.verifyEd25519(...args),
+  verifyP256: (...args) => suite.verifyP256(...args),
+  verifyEcdsa: (...args) => suite.verifyEcdsa(...args),
+})
+
 export const inputText = (input: unknown): string => JSON.stringify(input ?? null)
 
 /** The work that can be done for a transaction before it is ordered. */
@@ -41,6 +52,8 @@ export interface TransactionAhead {
   readonly keys: readonly string[]
   /** Returns the transaction's task with its input derived from `state`, or `undefined` if no input is available. */
   job(state: StateReader): TaskJob | undefined
+  /** Runs the job on this thread, with the arguments that are parsed already. Returns `undefined` if it throws. */
+  run(job: TaskJob): string | undefined
   /** Stores the job's output for use when the transaction executes. */
   done(job: TaskJob, output: string): void
 }
@@ -51,13 +64,19 @@ export interface PreparedCall {
   readonly args: unknown
   /** The task's input and output, if it ran ahead of time. */
   ranAhead: { readonly input: string; readonly output: string } | undefined
+  /** The state value that the task's input was derived from, until the handler has read it too. */
+  readAhead: { readonly text: string; readonly value: Json } | undefined
 }
 
 /**
  * Returns the work that can be done ahead of time for a call, or `undefined` if its method has none. If the contract's
  * `ahead` functions throw, the call only loses the speed-up.
  */
-export function aheadOf(transaction: Transaction, call: PreparedCall): TransactionAhead | undefined {
+export function aheadOf(
+  transaction: Transaction,
+  call: PreparedCall,
+  suite: CryptoSuite,
+): TransactionAhead | undefined {
   const { entry, args } = call
   const { ahead } = entry.definition
   if (ahead === undefined) return undefined
@@ -66,7 +85,7 @@ export function aheadOf(transaction: Transaction, call: PreparedCall): Transacti
     transaction,
     keys: attempt(entry, () => [...(ahead.keys?.(args as never) ?? [])]) ?? [],
     job(reader: StateReader): TaskJob | undefined {
-      const other = (contract: string) => viewOf(reader, contract)
+      const other = (contract: string) => viewAhead(reader, contract, call)
       const ctx = { organization: transaction.organization, state: other(entry.contract.name), other }
       const input = attempt(entry, () => {
         const value = ahead.input(ctx, args as never)
@@ -74,11 +93,37 @@ export function aheadOf(transaction: Transaction, call: PreparedCall): Transacti
       })
       return input === undefined ? undefined : { task, args: fromUtf8(transaction.args) as string, input }
     },
+    run: ({ input }) => attempt(entry, () => runTask(task, args, input, isBuiltIn(entry) ? suite : copyOfSuite(suite))),
     done({ input }, output) {
       call.ranAhead = { input, output }
     },
   }
 }
+
+/**
+ * Returns a view of one contract's state that keeps the first value for the call's handler, which then need not parse
+ * it again. It does so only for built-in contracts, because a module's `input` might change the value.
+ */
+function viewAhead(reader: StateReader, contract: string, call: PreparedCall): StateView {
+  return {
+    get<T extends Json>(key: string): T | undefined {
+      const text = readText(reader, `${contract}/${key}`)
+      const value = parseValue<T>(text)
+      if (text !== undefined && isBuiltIn(call.entry)) call.readAhead ??= { text, value: value as T }
+      return value
+    },
+  }
+}
+
+/** Parses a state value for a handler. Hands out a value that was parsed ahead only once, because it may be changed. */
+export function parseFor<T extends Json>(call: PreparedCall, text: string | undefined): T | undefined {
+  const { readAhead } = call
+  if (readAhead === undefined || readAhead.text !== text) return parseValue<T>(text)
+  call.readAhead = undefined
+  return readAhead.value as T
+}
+
+const isBuiltIn = ({ run }: Entry<Method>): boolean => run === runDirectly
 
 function attempt<T>({ run }: Entry<Method>, hint: () => T): T | undefined {
   try {

@@ -110,7 +110,8 @@ export async function executeBlock(
   const { receipts, changes, contractSet, stateGrowth } = await run({ height, timeMs }, transactions, state)
   assert(receipts.length === transactions.length, 'each transaction must have one receipt')
   const encoded = encodeReceipts(receipts)
-  const all = mergeChanges(begun, changes, heads.map(headChange))
+  const changed = mergeChanges(begun, changes, heads.map(headChange))
+  const all = [...changed.values()]
   const staged = ledger.stage(all, below.staged)
   const growth = stateGrowth?.settle(staged.addedKeys?.() ?? new Set()) ?? []
   const receiptTree = MerkleTree.ofData(sha256, encoded)
@@ -142,7 +143,7 @@ export async function executeBlock(
     receiptTree,
     skipped,
     changes: all,
-    changed: new Map(all.map((change) => [change.key, change])),
+    changed,
     staged,
     heads,
     added: addedBytes(view, batches, executed),
@@ -155,21 +156,21 @@ export async function executeBlock(
  * slicing that keeps the event loop responsive.
  *
  * Invariants:
- * - Execution yields only between transactions.
+ * - Execution yields only between transactions and between tasks.
  * - The deduplication window contains only written blocks, so a rollback never affects it.
  */
 export class Executor {
   readonly #context: ReplicaContext
   readonly #modules: ExecutorModules
-  readonly #firstStage: FirstStage | undefined
+  readonly #firstStage: FirstStage
   #window: DedupWindow
   #sliceMs: number | undefined
 
   constructor(context: ReplicaContext, modules: ExecutorModules) {
     this.#context = context
     this.#modules = modules
-    const { workers, ledger } = modules
-    this.#firstStage = workers && new FirstStage({ ...modules, workers, prefetch: (keys) => ledger.prefetch(keys) })
+    const prefetch = (keys: readonly string[]): Promise<void> => modules.ledger.prefetch(keys)
+    this.#firstStage = new FirstStage({ ...modules, prefetch, pause: () => this.#pause() })
     this.#window = this.#readWindow()
   }
 
@@ -178,14 +179,14 @@ export class Executor {
     this.#window = this.#readWindow()
   }
 
-  /** Starts prefetching state and running tasks for transactions that a later block may contain. */
+  /** Lets the workers, if there are any, start on transactions that a later block may contain. */
   lookAhead(transactions: readonly Transaction[], { sealed, state }: Below): void {
-    this.#firstStage?.begin(transactions, state, sealed.header.height + 1)
+    if (this.#modules.workers !== undefined) this.#firstStage.begin(transactions, state, sealed.header.height + 1)
   }
 
   /** Drops any look-ahead work that has not started. */
   stop(): void {
-    this.#firstStage?.clear()
+    this.#firstStage.clear()
   }
 
   async execute(proposed: Proposed, below: Below): Promise<StagedBlock> {
@@ -202,19 +203,31 @@ export class Executor {
    * because a replica that is catching up executes many short ones in a row.
    */
   async #run({ height, timeMs }: Block, transactions: readonly Transaction[], state: StateReader) {
-    const { clock, runtime } = this.#modules
-    const steps = runtime.execution({ height, timeMs }, transactions, state)
-    this.#firstStage?.begin(transactions, state, height)
-    const waitFor = this.#firstStage?.waiter()
+    const steps = this.#modules.runtime.execution({ height, timeMs }, transactions, state)
+    this.#firstStage.begin(transactions, state, height)
+    const waitFor = this.#firstStage.waiter()
     for (let index = 0; ; index++) {
-      const tasks = waitFor?.(transactions[index])
+      const tasks = waitFor(transactions[index])
       if (tasks !== undefined) await tasks
-      while (clock.monotonicMs() - this.#sliceStart() >= SLICE_MS_MAX) {
-        await new Promise<void>((resolve) => clock.soon(resolve))
-      }
+      const pause = this.#pause()
+      if (pause !== undefined) await pause
       const step = steps.next()
       if (step.done === true) return step.value
     }
+  }
+
+  /** Returns `undefined` while the time slice lasts, and otherwise a promise for the start of the next one. */
+  #pause(): Promise<void> | undefined {
+    return this.#isSliceOver() ? this.#nextSlice() : undefined
+  }
+
+  async #nextSlice(): Promise<void> {
+    do await new Promise<void>((resolve) => this.#modules.clock.soon(resolve))
+    while (this.#isSliceOver())
+  }
+
+  #isSliceOver(): boolean {
+    return this.#modules.clock.monotonicMs() - this.#sliceStart() >= SLICE_MS_MAX
   }
 
   /** Returns when execution began in this turn of the event loop, in ms. */

@@ -1,11 +1,11 @@
 import type { Runtime, TransactionAhead } from '../../contracts/index.ts'
-import type { Clock, Counters, StateReader, TaskWorkers } from '../../protocol/ports.ts'
+import type { Clock, Counters, StateReader, TaskJob, TaskWorkers } from '../../protocol/ports.ts'
 import type { Height, Transaction } from '../../protocol/types/index.ts'
 import { WORKER_WAIT_MS_MAX } from './timing.ts'
 
-/** Number of transactions sent to a worker at once. A block can start executing as soon as its first chunk is done. */
+/** Number of transactions whose tasks run together. A block can start executing as soon as its first chunk is done. */
 const CHUNK_TRANSACTIONS = 32
-/** Number of transactions below which moving them to a worker costs more than it saves. */
+/** Number of transactions below which the first stage costs more than it saves. */
 const TRANSACTIONS_MIN = 4
 /** Chunks in flight per worker: enough to keep it busy, but few enough not to delay client signature checks. */
 const CHUNKS_PER_WORKER = 4
@@ -16,21 +16,31 @@ export interface FirstStageModules {
   readonly clock: Pick<Clock, 'after' | 'monotonicMs'>
   readonly counters: Counters
   readonly runtime: Pick<Runtime, 'ahead'>
-  readonly workers: TaskWorkers
+  readonly workers?: TaskWorkers | undefined
   /** Loads these state keys in one batch, so that later reads are fast. Never rejects. */
   readonly prefetch: (keys: readonly string[]) => Promise<void>
+  /** Returns a promise to await if execution has used up its time slice on this thread. */
+  readonly pause: () => Promise<void> | undefined
 }
 
 interface Chunk {
   /** Cleared once the results have been passed to the runtime, or execution has stopped waiting for them. */
   transactions: readonly TransactionAhead[]
   readonly state: StateReader
+  /** Settles once the state that the transactions will read is in memory. */
+  loaded?: Promise<void>
   onDone?: () => void
 }
 
+interface Started {
+  readonly ahead: TransactionAhead
+  readonly job: TaskJob
+}
+
 /**
- * The first, look-ahead stage of execution (rule N4). It prefetches the state that unordered transactions will read,
- * and runs their tasks in worker threads.
+ * The first stage of execution (rule N4). It prefetches the state that transactions will read, and runs their tasks in
+ * chunks. Worker threads may start before the transactions are ordered. Without workers, a chunk runs on this thread
+ * when execution reaches it, which is faster than alternating between tasks and handlers.
  *
  * Invariants:
  * - It never affects results. Ordered execution reuses a task's output only if the input is the same, and otherwise
@@ -61,7 +71,8 @@ export class FirstStage {
     for (let i = 0; i < ahead.length && this.#queue.length < QUEUED_CHUNKS_MAX; i += CHUNK_TRANSACTIONS) {
       const chunk: Chunk = { transactions: ahead.slice(i, i + CHUNK_TRANSACTIONS), state }
       for (const { transaction } of chunk.transactions) this.#chunks.set(transaction, chunk)
-      this.#queue.push(chunk)
+      if (this.#modules.workers === undefined) void this.#load(chunk)
+      else this.#queue.push(chunk)
     }
     this.#pump()
   }
@@ -71,7 +82,7 @@ export class FirstStage {
    * must await it.
    */
   waiter(): (transaction: Transaction | undefined) => Promise<void> | undefined {
-    const { clock, counters } = this.#modules
+    const { clock, counters, workers } = this.#modules
     let leftMs = WORKER_WAIT_MS_MAX
     const wait = async (chunk: Chunk): Promise<void> => {
       const startMs = clock.monotonicMs()
@@ -90,7 +101,8 @@ export class FirstStage {
     }
     return (transaction) => {
       const chunk = transaction && this.#chunks.get(transaction)
-      return chunk === undefined || chunk.transactions.length === 0 ? undefined : wait(chunk)
+      if (chunk === undefined || chunk.transactions.length === 0) return undefined
+      return workers === undefined ? this.#runHere(chunk) : wait(chunk)
     }
   }
 
@@ -100,7 +112,8 @@ export class FirstStage {
   }
 
   #pump(): void {
-    while (this.#running < CHUNKS_PER_WORKER * this.#modules.workers.count) {
+    const { workers } = this.#modules
+    while (workers !== undefined && this.#running < CHUNKS_PER_WORKER * workers.count) {
       const chunk = this.#queue.shift()
       if (chunk === undefined) return
       if (chunk.transactions.length === 0) continue
@@ -112,17 +125,39 @@ export class FirstStage {
       }
       // Ignore errors. A task without a result runs inline when the block is executed, and any failure is reported
       // there.
-      this.#run(chunk).then(end, end)
+      this.#runIn(workers, chunk).then(end, end)
     }
   }
 
-  async #run(chunk: Chunk): Promise<void> {
-    const { counters, prefetch, workers } = this.#modules
-    await prefetch(chunk.transactions.flatMap(({ keys }) => keys))
-    const started = chunk.transactions.flatMap((ahead) => {
+  #load(chunk: Chunk): Promise<void> {
+    // `concat` is many times faster than `flatMap`.
+    chunk.loaded ??= this.#modules.prefetch(([] as string[]).concat(...chunk.transactions.map(({ keys }) => keys)))
+    return chunk.loaded
+  }
+
+  /** Returns the jobs of a chunk's transactions, as far as they have one. */
+  async #start(chunk: Chunk): Promise<readonly Started[]> {
+    await this.#load(chunk)
+    const started: Started[] = []
+    for (const ahead of chunk.transactions) {
       const job = ahead.job(chunk.state)
-      return job === undefined ? [] : { ahead, job }
-    })
+      if (job !== undefined) started.push({ ahead, job })
+    }
+    return started
+  }
+
+  async #runHere(chunk: Chunk): Promise<void> {
+    for (const { ahead, job } of await this.#start(chunk)) {
+      const pause = this.#modules.pause()
+      if (pause !== undefined) await pause
+      const output = ahead.run(job)
+      if (output !== undefined) ahead.done(job, output)
+    }
+    finish(chunk)
+  }
+
+  async #runIn(workers: TaskWorkers, chunk: Chunk): Promise<void> {
+    const started = await this.#start(chunk)
     if (started.length === 0) return
     const outputs = await workers.run(started.map(({ job }) => job))
     let done = 0
@@ -132,7 +167,7 @@ export class FirstStage {
       ahead.done(job, output)
       done += 1
     }
-    counters.add('tasks-ahead', done)
+    this.#modules.counters.add('tasks-ahead', done)
   }
 }
 

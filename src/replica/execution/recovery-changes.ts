@@ -66,9 +66,11 @@ export function withChanges(state: StateReader, changes: readonly StateChange[])
   return { get: (key) => (changed.has(key) ? changed.get(key)?.value : state.get(key)) }
 }
 
-/** Merges lists of changes. The last change of each key counts. */
-export function mergeChanges(...lists: readonly (readonly StateChange[])[]): readonly StateChange[] {
-  return [...new Map(lists.flat().map((item) => [item.key, item])).values()]
+/** Merges lists of changes, and indexes them by key. The last change of each key counts. */
+export function mergeChanges(...lists: readonly (readonly StateChange[])[]): ReadonlyMap<string, StateChange> {
+  const merged = new Map<string, StateChange>()
+  for (const list of lists) for (const item of list) merged.set(item.key, item)
+  return merged
 }
 
 const change = (key: string, value: object): StateChange => ({ key, value: canonicalBytes(value as Json) })
