@@ -31,8 +31,8 @@ await writeProofs()
 
 /** Anchors the next batch with one transaction. Returns whether there was one. */
 async function anchorNext() {
-  const { value } = await client.state(`pki/counters/${instrument}/1`)
-  const last = /** @type {{ 'ocmf-T'?: { counter: number } } | undefined} */ (value)?.['ocmf-T']?.counter ?? 0
+  const { value } = await client.confirmedQuery('pki', 'instrument', { instrument })
+  const last = value.keys[0]?.counters['ocmf-T']?.counter ?? 0
   const batch = records.filter(({ counter }) => counter > last).slice(0, BATCH_MAX)
   if (batch.length === 0) return false
   const { statement } = treeOf(batch)

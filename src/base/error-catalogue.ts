@@ -561,6 +561,10 @@ export const ERROR_GROUPS = {
         remedy:
           'Write the contract with `defineContract`, or give it `genesisWhenAdded: true`, and restart the replicas. To add it with an empty state, pass `--without-initial-state`.',
       },
+      'org/unsafe-version': {
+        title: 'The older contract version would not see what the newer one has stored',
+        remedy: 'Go back no further than pki 2.1.0.',
+      },
       'org/change-unseen': {
         title: 'The proposal contains a change that this release does not know',
         remedy: 'Upgrade etalon on this machine, and read the proposal again. To approve it anyway, pass `--unseen`.',

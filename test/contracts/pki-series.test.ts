@@ -1,6 +1,10 @@
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { nativeSuite } from '../../src/base/crypto/native.ts'
+import { Random } from '../../src/base/random.ts'
 import { BUILT_IN_CONTRACTS, canonicalBytes, codeHashOf } from '../../src/contracts/index.ts'
+import { VERSIONS } from '../../src/contracts/pki/versions.ts'
+import { timedRecordStatement } from '../../src/metrology/rules/pki/statements.ts'
+import { shortOrLong } from '../support/search.ts'
 import { MeterChain, testKey } from './pki-support.ts'
 import { genesisOf } from './support.ts'
 
@@ -32,6 +36,9 @@ async function countersOf(chain: MeterChain): Promise<unknown[]> {
 }
 
 const APART = ['+pki/counters/meter/1', '+pki/records/meter']
+/** The code of an accepted record, and its changes. */
+const ONE_ROW = ['', '+pki/records/meter']
+const TIDIED = ['', '-pki/counters/meter/1', '+pki/records/meter']
 
 it('in pki 2.1.0, anchoring a record changes only one state key', async () => {
   const chain = chainOf('2.1.0')
@@ -127,5 +134,71 @@ it.each(['2.0.0', '2.1.0'])(
     expect([3, 4].map((counter) => chain.own('meter', two, counter).code)).toEqual(['pki/counter-replayed', ''])
     switchTo(chain, '2.2.0')
     expect(await countersOf(chain)).toEqual([5, 4])
+  },
+)
+
+describe('pki 2.5.0', () => {
+  it('writes one row for a reading, and both for a batch, whose callers read the second', () => {
+    const chain = chainOf('2.5.0')
+    const reading = (counter: number) => [chain.own('meter', one, counter).code, ...changed(chain)]
+    expect([reading(1), reading(2)]).toEqual([ONE_ROW, ONE_ROW])
+    expect([chain.batch(chain.batchOf('meter', 3, 9), one).code, changed(chain)]).toEqual(['', APART])
+    expect(stored(chain, 'pki/counters/meter/1')).toMatchObject({ record: { counter: 9 } })
+    expect([reading(10), reading(11)]).toEqual([TIDIED, ONE_ROW])
+  })
+
+  it.each(['2.0.0', '2.2.0', '2.4.0'])('deletes the second row of pki %s, which would go stale', (version) => {
+    const chain = chainOf(version)
+    chain.own('meter', one, 5)
+    switchTo(chain, '2.5.0')
+    expect(chain.own('meter', one, 5).code).toBe('pki/counter-replayed')
+    const results = [6, 7].map((counter) => [chain.own('meter', one, counter).code, ...changed(chain)])
+    expect(results).toEqual([TIDIED, ONE_ROW])
+  })
+
+  it('returns the receipts of pki 2.4.0', () => {
+    const [before, now] = ['2.4.0', '2.5.0'].map((version) => {
+      const chain = chainOf(version)
+      const readings = [1, 2, 5, 5].map((counter) => chain.own('meter', one, counter))
+      const ids = new RegExp(readings.map(({ receipt }) => receipt.transaction).join('|'), 'g')
+      return JSON.stringify(readings.map(({ code, value, events }) => [code, value, events])).replaceAll(ids, 'id')
+    })
+    expect(now).toBe(before)
+  })
+})
+
+it.each(shortOrLong([1, 2, 3], [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]))(
+  'no vote between pki 2.1.0 and the newest version lets a replay pass or breaks the chain: seed %i',
+  async (seed) => {
+    const random = new Random(seed)
+    const votable = VERSIONS.map(({ version }) => version).filter((version) => version !== '2.0.0')
+    let version = random.pick(['2.0.0', ...votable])
+    const chain = chainOf(version)
+    const timeMs = chain.timeMs
+    chain.rotate('meter', one, two)
+    const model = { counters: [undefined, undefined], length: 0, last: null }
+    for (let step = 0; step < 60; step++) {
+      if (random.chance(0.25)) {
+        version = random.chance(0.5) ? '2.5.0' : random.pick(votable)
+        switchTo(chain, version)
+      }
+      // The first key can only sign for the time before its rotation, which a batch cannot do.
+      const index = random.below(2)
+      const last = model.counters[index] ?? 0
+      const counter = Math.max(1, last + random.pick([-1, 0, 1, 1, 1, 3]))
+      const isBatch = index === 1 && random.chance(0.25)
+      const signature = one.sign(timedRecordStatement('meter', counter, timeMs, 'synchronized', '42'))
+      const late = { key: 1, format: 'etalon-2', timeMs, clock: 'synchronized', signature }
+      const { code, events, receipt } = isBatch
+        ? chain.batch(chain.batchOf('meter', counter, counter), two)
+        : chain.own('meter', two, counter, index === 0 ? late : {})
+      expect(code).toBe(counter > last ? '' : 'pki/counter-replayed')
+      if (code !== '') continue
+      expect(events[0].data.inInstrument).toEqual({ counter: model.length + 1, previous: model.last })
+      model.counters[index] = counter
+      Object.assign(model, { length: model.length + 1, last: receipt.transaction })
+      expect(await countersOf(chain)).toEqual(model.counters)
+      if (version === '2.5.0' && !isBatch) expect(chain.state.get(`pki/counters/meter/${index + 1}`)).toBeUndefined()
+    }
   },
 )

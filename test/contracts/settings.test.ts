@@ -125,6 +125,7 @@ describe("a contract's code hash", () => {
       'pki@2.2.0',
       'pki@2.3.0',
       'pki@2.4.0',
+      'pki@2.5.0',
     ]
     expect([...Object.keys(CODE_HASHES), ...later]).toEqual(names)
     expect(new Set(BUILT_IN_CONTRACTS.map((it) => codeHashOf(it, nativeSuite))).size).toBe(names.length)

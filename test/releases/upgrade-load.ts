@@ -1,6 +1,6 @@
 import { generateKeyPairSync, randomBytes } from 'node:crypto'
 import { setTimeout } from 'node:timers/promises'
-import { makeMeter, proposal, signText } from '../../src/apps/demo/meter.ts'
+import { type Meter, makeMeter, proposal, signText } from '../../src/apps/demo/meter.ts'
 import { type EtalonClient, recordStatement, type VerifiedReceipt } from '../../src/entries/client.ts'
 import { SEALS } from '../../src/sealed/seals.ts'
 import { BRAKE_PARAMETERS, CAR } from '../contracts/measuring-support.ts'
@@ -14,6 +14,8 @@ export interface Acknowledged {
 
 const PAUSE_MS = 100
 const SLOW_PAUSE_MS = 4_000
+/** These meters send a reading in every round, from before the upgrade until after the last vote. */
+export const LASTING_METERS = ['lasting-1', 'lasting-2', 'lasting-3', 'lasting-4'].map((name) => makeMeter(name))
 const WEIGHT = { nominalGram: 1_000, accuracyClass: 'F1' }
 /** What a call may end with while replicas stop. The first may have been executed, but nobody holds its receipt. */
 const INTERRUPTED = ['transaction/outcome-unknown', 'transaction/expired', 'client/unreachable']
@@ -23,6 +25,12 @@ const rawKey = (type: 'ed25519' | 'x25519'): string =>
     .publicKey.export({ type: 'spki', format: 'der' })
     .subarray(-32)
     .toString('hex')
+
+export function readingOf(meter: Meter, counter: number) {
+  const instrument = meter.id
+  const signature = signText(meter, recordStatement(instrument, counter, '42'))
+  return { instrument, format: 'etalon-1', counter, message: '42', signature } as const
+}
 
 /** Calls all seven contracts in turn, including methods whose receipts name the hash of their code. */
 export class AllContractsLoad {
@@ -82,8 +90,10 @@ export class AllContractsLoad {
     await this.#call('nmi', 'fuel.openRegion', { region: 'north', country: 'br' })
     await this.#call('utility', 'fuel.registerStation', { station: 'harbour', region: 'north' })
     await this.#call('utility', 'fuel.registerDispenser', { dispenser: 'pump', station: 'harbour' })
+    await Promise.all(LASTING_METERS.map((meter) => this.#register(meter)))
     for (let number = 0; this.#running; number++) {
-      const outcomes = await Promise.allSettled(this.#round(`n${number}`))
+      const readings = LASTING_METERS.map((meter) => this.#anchor(meter, number + 1))
+      const outcomes = await Promise.allSettled([...readings, ...this.#round(`n${number}`)])
       const errors = outcomes.flatMap((outcome) => (outcome.status === 'rejected' ? [outcome.reason] : []))
       const unexpected = errors.find(({ code }) => !INTERRUPTED.includes(code))
       if (unexpected !== undefined) throw unexpected
@@ -126,10 +136,17 @@ export class AllContractsLoad {
 
   async #meter(instrument: string): Promise<void> {
     const meter = makeMeter(instrument)
+    await this.#register(meter)
+    await this.#anchor(meter, 1)
+  }
+
+  async #register(meter: Meter): Promise<void> {
     await this.#call('maker', 'pki.propose', proposal('maker', meter))
-    await this.#call('notified', 'pki.endorse', { instrument })
-    const signature = signText(meter, recordStatement(instrument, 1, '42'))
-    await this.#call('utility', 'pki.anchor', { instrument, format: 'etalon-1', counter: 1, message: '42', signature })
+    await this.#call('notified', 'pki.endorse', { instrument: meter.id })
+  }
+
+  async #anchor(meter: Meter, counter: number): Promise<void> {
+    await this.#call('utility', 'pki.anchor', readingOf(meter, counter))
   }
 
   async #survey(id: string): Promise<void> {

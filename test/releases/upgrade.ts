@@ -16,6 +16,7 @@ import { RealNetwork } from '../support/real-network.ts'
 import { etalonStart } from '../support/real-node.ts'
 import { wasiProgram } from '../support/wasi-program.ts'
 import { importReleased, PREVIOUS, releaseFolder } from './builds.ts'
+import { expectWholeChains } from './upgrade-chains.ts'
 import { AllContractsLoad } from './upgrade-load.ts'
 
 /** Upgrades a running network of the previous release one replica at a time, and then switches contracts by votes. */
@@ -391,6 +392,7 @@ export async function upgrade(): Promise<void> {
   expect(new Set(load.acknowledged.map(({ contract }) => contract)).size).toBe(8)
   expect(load.acknowledged.some(({ method }) => method === 'reportSurvey')).toBe(true)
   await expectNothingLost()
+  await expectWholeChains(processes, load, join(folder, 'genesis.json'))
 
   await processes.stop()
   const replay = lastJson(await etalon(['ledger', 'verify', '--replay', '--config', configOf(ARCHIVE), '--json']))

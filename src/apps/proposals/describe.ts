@@ -1,3 +1,4 @@
+import { EtalonError } from '../../base/errors.ts'
 import { compareVersions } from '../../contracts/engine/next-version.ts'
 import type { Change, ProposalRecord } from '../../contracts/governance/model.ts'
 import { changedBounds, changedReplicas, observerChangeOf } from '../../contracts/governance/model.ts'
@@ -95,6 +96,20 @@ export function olderVersion(
   const earlier = pending.filter((it) => it.from < from).map((it) => it.version)
   const newer = [running, ...earlier].find((it) => compareVersions(it, version) > 0)
   return newer === undefined ? [] : [phrase('olderVersion', { contract, version, newer })]
+}
+
+/**
+ * Refuses a switch back to pki 2.0.0. Later versions keep a key's counters where it does not look, so it would accept
+ * replayed records.
+ * @throws EtalonError `org/unsafe-version`
+ */
+export function refuseUnsafeVersion(change: Change, facts: Facts | undefined): void {
+  if (change.kind !== 'contract' || change.contract !== 'pki' || change.version !== '2.0.0') return
+  if (olderVersion(change, facts).length === 0) return
+  throw new EtalonError(
+    'org/unsafe-version',
+    'after a vote back, pki 2.0.0 would accept records that are already anchored',
+  )
 }
 
 /** Returns the organization in whose name a change introduces a key, if it introduces one. */

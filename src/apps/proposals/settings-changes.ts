@@ -12,7 +12,7 @@ const DEFAULTS: readonly (readonly [contract: string, versions: readonly string[
   ['governance', ['2.5.0'], { dailyBytesMax: 0 }],
   ['measuring', ['1.2.0'], { attestersMin: 1 }],
   ['measuring', ['1.3.0', '1.4.0', '1.5.0'], { attestersMin: 1, independentAttester: false }],
-  ['pki', ['2.0.0', '2.1.0', '2.2.0', '2.3.0', '2.4.0'], { approvalRequired: false }],
+  ['pki', ['2.0.0', '2.1.0', '2.2.0', '2.3.0', '2.4.0', '2.5.0'], { approvalRequired: false }],
   ['privacy', ['1.0.0'], { cohortSizeMin: 5, checksPerBlockMax: 2 }],
 ]
 

@@ -1752,7 +1752,6 @@ export interface PkiMethods {
     readonly previous: number | null
     readonly quality: {
       readonly clock: string
-      readonly timeMs: number | null
       readonly findings: readonly (
         | 'begin-missing'
         | 'clock-changed'
@@ -1778,6 +1777,7 @@ export interface PkiMethods {
         | 'weak-curve'
         | 'zone-not-signed'
       )[]
+      readonly timeMs: number | null
     }
     readonly quantity: Json
     readonly readings: {
@@ -2134,7 +2134,6 @@ export interface PkiQueries {
       readonly counterSigned: boolean
       readonly lastCounter: number | null
       readonly clock: string
-      readonly timeMs: number | null
       readonly findings: readonly (
         | 'begin-missing'
         | 'clock-changed'
@@ -2160,6 +2159,7 @@ export interface PkiQueries {
         | 'weak-curve'
         | 'zone-not-signed'
       )[]
+      readonly timeMs: number | null
     }
     readonly quantity: Json
     readonly readings: {

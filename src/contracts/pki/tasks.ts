@@ -2,7 +2,8 @@ import type { CryptoSuite } from '../../base/crypto/suite.ts'
 import { isProblem, type Problem } from '../../metrology/formats/frozen/problem.ts'
 import { type CurveKey, type KeyCurve, parsePublicKey } from '../../metrology/formats/frozen/public-key.ts'
 import { readAnyRecord, readIsoTimedRecord } from '../../metrology/rules/pki/any-record.ts'
-import type { InstrumentKey, KeyPossession } from '../../metrology/rules/pki/key-status.ts'
+import { outlineOf, type RecordOutline } from '../../metrology/rules/pki/findings/outline.ts'
+import type { InstrumentKey, InstrumentRecord, KeyPossession } from '../../metrology/rules/pki/key-status.ts'
 import {
   type BareRecord,
   type CryptographicVerdict,
@@ -15,7 +16,9 @@ import {
 } from '../../metrology/rules/pki/signed-record.ts'
 import { possessionStatement } from '../../metrology/rules/pki/statements.ts'
 import type { Digest } from '../../protocol/types/index.ts'
+import type { Json } from '../engine/contract.ts'
 import { hashText } from '../engine/text.ts'
+import { quantityOf, readingsOf } from './anchoring/verdicts.ts'
 
 /** The contract's tasks: parsing and signature checks that depend only on the arguments and a key. */
 
@@ -23,27 +26,66 @@ export type SigningKey = Pick<InstrumentKey, 'curve' | 'key'>
 
 export const signingKey = ({ curve, key }: SigningKey): SigningKey => ({ curve, key })
 
-export interface ExaminedRecord {
+/** What the tasks that examine a record need from the state. */
+export interface Signer extends SigningKey {
+  /** The instrument's serial number. */
+  readonly serial: string | null
+}
+
+export const signerOf = ({ serial }: InstrumentRecord, { curve, key }: SigningKey): Signer => ({ curve, key, serial })
+
+interface CheckedRecord {
   /** The parsed record. Its `seals` list is emptied, because the signatures have already been checked. */
   readonly signed: SignedRecord
   readonly cryptographic: CryptographicVerdict
   readonly messageHash: Digest
 }
 
+/** Reads and verifies a record of the formats before `readsMeterFormats`. */
+export function examineRecord(input: RecordInput, key: Signer, crypto: CryptoSuite): CheckedRecord | Problem {
+  const signed = readRecord(key.curve, input)
+  if (isProblem(signed)) return signed
+  const cryptographic = checkRecord(crypto, key, signed)
+  return { signed: { ...signed, seals: [] }, cryptographic, messageHash: hashText(crypto, input.message) }
+}
+
+/** All that `anchor` needs from a record. It is small, because the main thread must parse it. */
+export interface ExaminedRecord
+  extends Omit<CheckedRecord, 'signed'>,
+    Pick<SignedRecord, 'counterSigned' | 'stream' | 'timeMs' | 'clock'> {
+  readonly outline: RecordOutline
+  /** The signed local time of the last reading, if its zone is not signed. */
+  readonly localMs: number | undefined
+  readonly quantity: Json
+  /** As in the result, except that `last` is left out if it is the first reading. */
+  readonly readings: { readonly count: number; readonly first: Json; readonly last?: Json }
+}
+
 const examining =
   (read: RecordReader) =>
-  (input: RecordInput, key: SigningKey, crypto: CryptoSuite): ExaminedRecord | Problem => {
+  (input: RecordInput, key: Signer, crypto: CryptoSuite): ExaminedRecord | Problem => {
     const signed = read(key.curve, input)
     if (isProblem(signed)) return signed
-    const cryptographic = checkRecord(crypto, key, signed)
-    return { signed: { ...signed, seals: [] }, cryptographic, messageHash: hashText(crypto, input.message) }
+    if (signed.unchecked !== undefined) return { problem: signed.unchecked }
+    const { counterSigned, stream, timeMs, clock } = signed
+    const { count, first, last } = readingsOf(signed)
+    return {
+      cryptographic: checkRecord(crypto, key, signed),
+      messageHash: hashText(crypto, input.message),
+      counterSigned,
+      stream,
+      timeMs,
+      clock,
+      outline: outlineOf(signed, key),
+      localMs: signed.readings.at(-1)?.localMs,
+      quantity: quantityOf(signed),
+      readings: count > 1 ? { count, first, last } : { count, first },
+    }
   }
 
-/** Reads and verifies a record of the formats before `readsMeterFormats`. */
-export const examineRecord = examining(readRecord)
-/** Reads and verifies a record of any format. */
+/** Reads, verifies and outlines a record of any format. */
 export const examineAnyRecord = examining(readAnyRecord)
-/** Reads and verifies a record of any format, under `readsIsoTimes`. */
+/** The same, under `readsIsoTimes`. */
 export const examineIsoTimedRecord = examining(readIsoTimedRecord)
 
 /** The arguments common to all methods that add a key. */

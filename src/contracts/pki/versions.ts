@@ -73,6 +73,13 @@ export const VERSIONS = [
     queries: ['legalStatus', 'register', 'licence', 'licences'],
     arguments: { suspend: ['case'], resume: ['case', 'imposedBy', 'sinceMs'], renewSeal: ['sinceMs'] },
   },
+  {
+    version: '2.5.0',
+    rules: {
+      /** A single record stores its counters only in the chain's tail, so it writes one row. A batch writes both. */
+      writesOneRow: true,
+    },
+  },
 ] as const satisfies readonly VersionRow[]
 
 export type Rules = RulesOf<typeof VERSIONS>

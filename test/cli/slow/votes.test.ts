@@ -2,6 +2,7 @@ import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
+import { builtInCode } from '../../../src/apps/operations/index.ts'
 import { governanceKeys } from '../../../src/contracts/governance/records.ts'
 import { EtalonClient } from '../../../src/entries/client.ts'
 import { type Network, startNetwork } from '../../../src/index.ts'
@@ -87,13 +88,26 @@ it('a lying replica can neither change a description nor roll back its old value
 })
 
 it('an older contract version needs the consent of its proposer and of each voter', async () => {
-  const warning = 'warning: pki would go back from 2.4.0 to 2.0.0'
+  const warning = 'warning: pki would go back from 2.5.0 to 2.1.0'
   const refusal = { exit: 2, stderr: expect.stringMatching(`${warning}[^]*cli/not-confirmed.*--yes`) }
-  expect(await by('nmi', 'propose', 'contract', 'pki', '2.0.0')).toMatchObject(refusal)
+  expect(await by('nmi', 'propose', 'contract', 'pki', '2.1.0')).toMatchObject(refusal)
   expect((await by('nmi', 'proposals')).stdout).not.toContain('pki')
-  const id = await propose('nmi', 'contract', 'pki', '2.0.0', '--yes')
+  const id = await propose('nmi', 'contract', 'pki', '2.1.0', '--yes')
   expect(await by('nmi', 'vote', id, '--approve')).toMatchObject(refusal)
   expect(await approvalsOf(id)).toEqual([])
+  await by('nmi', 'withdraw', id)
+})
+
+it('a vote back to pki 2.0.0 is refused even with --yes, but can be rejected', async () => {
+  const refusal = { exit: 2, stderr: expect.stringContaining('org/unsafe-version') }
+  expect(await by('nmi', 'propose', 'contract', 'pki', '2.0.0', '--yes')).toMatchObject(refusal)
+  const changes = [{ kind: 'contract', contract: 'pki', version: '2.0.0', code: builtInCode('pki', '2.0.0'), from: 0 }]
+  const args = JSON.stringify({ title: 'back', changes, expiresMs: Date.now() + 3_600_000 })
+  const proposed = await inProcess('tx', 'submit', 'governance', 'propose', args, '--key', keyOf('nmi'), '--json')
+  const id = `${lastJson(proposed).result.proposal}`
+  expect(await by('nmi', 'vote', id, '--approve', '--yes', '--unseen')).toMatchObject(refusal)
+  expect(await approvalsOf(id)).toEqual([])
+  expect((await by('nmi', 'vote', id, '--reject')).exit).toBe(0)
   await by('nmi', 'withdraw', id)
 })
 

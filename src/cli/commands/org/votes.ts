@@ -1,5 +1,5 @@
 import { checkDeployment, checkVersions, proposedCode, reportedStalls } from '../../../apps/operations/index.ts'
-import { describeProposal, isKnownChange, ProvenProposals } from '../../../apps/proposals/index.ts'
+import { describeProposal, isKnownChange, ProvenProposals, refuseUnsafeVersion } from '../../../apps/proposals/index.ts'
 import type { Say } from '../../../apps/reporting/index.ts'
 import { EtalonError } from '../../../base/errors.ts'
 import type { ProposalRecord } from '../../../contracts/governance/model.ts'
@@ -48,7 +48,7 @@ export const vote = submitting('vote')
 
 /**
  * Prints a proposal and its warnings on standard error, and returns whether there were any.
- * @throws EtalonError `governance/unknown-proposal`, or as `checkApproval`
+ * @throws EtalonError `governance/unknown-proposal`, `org/unsafe-version`, or as `checkApproval`
  */
 async function review(
   id: number,
@@ -71,6 +71,8 @@ async function review(
   }
   for (const line of warningLines(shown)) tell(line)
   if (approve && shown.isOpen) {
+    const facts = await proven.facts(record.changes)
+    for (const change of record.changes) refuseUnsafeVersion(change, facts)
     for (const line of await reportedStalls(view.replicas, record.changes, urlsOf(options))) tell(line)
     await checkApproval(client, shown, { urls: urlsOf(options), unseen }, tell)
   }

@@ -1,23 +1,22 @@
 import { isProblem } from '../../../metrology/formats/frozen/problem.ts'
-import { judgeInAllZones } from '../../../metrology/rules/pki/batch-verdict.ts'
-import { assess, isNew } from '../../../metrology/rules/pki/findings/findings.ts'
+import { judgeLocalTime } from '../../../metrology/rules/pki/batch-verdict.ts'
+import { assessOutline, isNew, type SeriesState } from '../../../metrology/rules/pki/findings/findings.ts'
 import { ZONES } from '../../../metrology/rules/pki/findings/times.ts'
-import { withVerification } from '../../../metrology/rules/pki/findings/verification.ts'
+import { withVerificationAt } from '../../../metrology/rules/pki/findings/verification.ts'
 import { defaultKey, keyOf } from '../../../metrology/rules/pki/key-status.ts'
 import { judgedTime, judgeKey } from '../../../metrology/rules/pki/record-verdict.ts'
-import type { SignedRecord } from '../../../metrology/rules/pki/signed-record.ts'
 import type { TimeMs } from '../../../protocol/types/index.ts'
-import { type Ahead, defineMethod } from '../../engine/contract.ts'
+import { type Ahead, defineMethod, type Moment } from '../../engine/contract.ts'
 import { object, Type } from '../../engine/type.ts'
 import { Instrument, KeyNumber, recordArguments } from '../arguments.ts'
 import { loadInstrument, loadKey, NOT_ACTIVE } from '../instruments/instrument.ts'
 import { SIGNATURE_COST } from '../keys/measuring-key.ts'
-import { instruments, recordChains } from '../records.ts'
-import { examineAnyRecord, examineIsoTimedRecord, examineRecord, signingKey } from '../tasks.ts'
+import { instruments, type LastRecord, recordChains } from '../records.ts'
+import { type ExaminedRecord, examineAnyRecord, examineIsoTimedRecord, examineRecord, signerOf } from '../tasks.ts'
 import type { Rules } from '../versions.ts'
 import { demandEntitled } from './entitlement.ts'
 import { openSeries } from './series.ts'
-import { qualityOf, quantityOf, readingsOf } from './verdicts.ts'
+import { qualityOf } from './verdicts.ts'
 
 /**
  * Ahead-of-time hints for anchoring a record: the state keys that the call reads, and the public key that its signature
@@ -28,14 +27,11 @@ const RECORD_AHEAD: Omit<Ahead<{ readonly instrument: string; readonly key?: num
   input({ state }, { instrument, key: wanted }) {
     const record = instruments.get(state, instrument)
     const key = record && keyOf(record, wanted ?? defaultKey(record))
-    return key && signingKey(key)
+    return key && signerOf(record, key)
   },
 }
 
-function taskOf(rules: Rules): typeof examineRecord {
-  if (!rules.readsMeterFormats) return examineRecord
-  return rules.readsIsoTimes ? examineIsoTimedRecord : examineAnyRecord
-}
+const taskOf = (rules: Rules) => (rules.readsIsoTimes ? examineIsoTimedRecord : examineAnyRecord)
 
 /** All of `anchor` but its handler. */
 export const anchorDeclaration = (rules: Rules) =>
@@ -45,7 +41,7 @@ export const anchorDeclaration = (rules: Rules) =>
     args: object({ instrument: Instrument, key: Type.Optional(KeyNumber), ...recordArguments(rules) }),
     roles: 'any',
     cost: SIGNATURE_COST,
-    ahead: { task: taskOf(rules), ...RECORD_AHEAD },
+    ahead: { task: rules.judgesEachRegister ? taskOf(rules) : examineRecord, ...RECORD_AHEAD },
     events: ['pki/anchored'],
     refusals: [
       'pki/unknown-instrument',
@@ -66,17 +62,16 @@ export const anchor = (rules: Rules) =>
     handler(ctx, { key: wanted, instrument, format }) {
       const record = loadInstrument(ctx, instrument)
       const key = loadKey(ctx, record, wanted)
-      const examined = ctx.run(taskOf(rules), signingKey(key))
+      const examined = ctx.run(taskOf(rules), signerOf(record, key))
       if (isProblem(examined)) return ctx.refuse('pki/bad-record', examined.problem)
-      const { signed, cryptographic, messageHash } = examined
-      if (signed.unchecked !== undefined) return ctx.refuse('pki/bad-record', signed.unchecked)
-      const { counter, counterSigned, stream } = signed
+      const { outline, cryptographic, messageHash, counterSigned, stream, localMs, quantity } = examined
+      const { counter } = outline
       if (counter === undefined) return ctx.refuse('pki/counter-missing', `the format ${format} contains no counter`)
-      const judgedMs = statedTime(signed, ctx.timeMs)
+      const judgedMs = statedTime(examined, ctx.timeMs)
       demandEntitled(ctx, record, key, judgedMs, counterSigned)
       const series = openSeries(ctx.state, rules, instrument, key.number)
       const last = series.counters[stream]
-      if (!isNew(signed, last)) {
+      if (!isNew(outline, last)) {
         return ctx.refuse('pki/counter-replayed', `the last counter of key ${key.number} is ${last?.counter}`)
       }
       if (cryptographic !== 'good') {
@@ -85,10 +80,11 @@ export const anchor = (rules: Rules) =>
           `the signature by key ${key.number} of ${instrument} in the format ${format} is ${cryptographic}`,
         )
       }
-      const latestMs = ctx.timeMs + ctx.parameters.clockDriftMsMax
-      const { findings: own, gap, state } = assess(signed, { curve: key.curve, serial: record.serial, last, latestMs })
-      const findings = rules.reportsExpiredVerification ? withVerification(own, record, signed, ctx.timeMs) : own
-      const now = { height: ctx.height, timeMs: ctx.timeMs, ...state }
+      const { findings: own, gap, state } = assessOutline(outline, last, ctx.timeMs + ctx.parameters.clockDriftMsMax)
+      const findings = rules.reportsExpiredVerification
+        ? withVerificationAt(own, record, judgedTime(examined) ?? ctx.timeMs, localMs)
+        : own
+      const now = lastRecordOf(state, ctx)
       const inInstrument = series.append(ctx, 'record', Object.assign({}, series.counters, { [stream]: now }))
       const { number } = key
       const { organization } = ctx.caller
@@ -104,13 +100,16 @@ export const anchor = (rules: Rules) =>
         messageHash,
         organization,
       })
-      const legal = judgeKey(record, key, { timeMs: judgedMs })
-      const isCertain = judgeInAllZones(record, { key, signed, legal }, ctx.timeMs).verdict === 'entitled'
+      // The key was entitled at `judgedMs`. A local time may also stand for other times.
+      const isCertain =
+        localMs === undefined ||
+        judgeLocalTime(record, { key, legal: judgeKey(record, key, { timeMs: judgedMs }) }, localMs, ctx.timeMs)
+          .verdict === 'entitled'
+      const verdict = isCertain ? 'entitled' : 'undecided'
       // Return the record's local time too, so that clients can re-evaluate the key's status if its history changes
       // later.
-      const localMs = signed.readings.at(-1)?.localMs
-      const verdict = isCertain ? 'entitled' : 'undecided'
       const local: { readonly localMs?: number } = localMs === undefined ? {} : { localMs }
+      const { count, first, last: newest = first } = examined.readings
       return {
         counter,
         counterSigned,
@@ -120,21 +119,28 @@ export const anchor = (rules: Rules) =>
         key: number,
         legal: { knownAtHeight: ctx.height, ...local, status: 'active', timeMs: judgedMs, verdict },
         previous: last?.counter ?? null,
-        quality: qualityOf(signed, findings),
-        quantity: quantityOf(signed),
-        readings: readingsOf(signed),
+        quality: qualityOf(examined, findings),
+        quantity,
+        readings: { count, first, last: newest },
       }
     },
   })
+
+/** Returns the counters to store. Their fields are in canonical order, which is faster to encode. */
+function lastRecordOf(state: SeriesState, { height, timeMs }: Moment): LastRecord {
+  const { beginMs, counter, isOpen, readCounter = counter, recordTimeMs, registers, trustedTimeMs } = state
+  const closed = { counter, height, isOpen, readCounter, recordTimeMs, registers, timeMs, trustedTimeMs }
+  return beginMs === undefined ? closed : Object.assign({ beginMs }, closed)
+}
 
 /**
  * Returns the time at which the key must have been entitled to sign. If the record signs only a local time, its UTC
  * time depends on the time zone. The result is then clamped to the times that real time zones allow, and, where
  * possible, is no later than the block time.
  */
-function statedTime(signed: SignedRecord, blockMs: TimeMs): TimeMs {
-  const timeMs = judgedTime(signed) ?? blockMs
-  const localMs = signed.readings.at(-1)?.localMs
+function statedTime(record: ExaminedRecord, blockMs: TimeMs): TimeMs {
+  const timeMs = judgedTime(record) ?? blockMs
+  const { localMs } = record
   if (localMs === undefined) return timeMs
   return Math.max(localMs - ZONES.east, Math.min(timeMs, localMs - ZONES.west, blockMs))
 }

@@ -21,7 +21,9 @@ export function demandEntitled(
   if (!key.usages.includes('measure')) {
     ctx.refuse('pki/wrong-usage', `key ${key.number} of ${instrument} has the usages ${key.usages.join(', ')}`)
   }
-  if (statusAt(record, key.number, ctx.timeMs) === 'revoked') demandActive(ctx, record, key.number, ctx.timeMs)
+  const hasRevocation = record.history.some(({ event }) => event === 'revoked')
+  if (hasRevocation && statusAt(record, key.number, ctx.timeMs) === 'revoked')
+    demandActive(ctx, record, key.number, ctx.timeMs)
   demandActive(ctx, record, key.number, judgedMs)
   if (!counterSigned && !isParty(record, ctx.caller.organization)) {
     ctx.refuse('pki/not-operator', `${record.operator} operates ${instrument}, and the counter is not signed`)

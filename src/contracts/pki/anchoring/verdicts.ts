@@ -5,8 +5,11 @@ import type { Json } from '../../engine/contract.ts'
 
 /** Formats verdicts and readings for both the `anchor` method and the `verify` query. */
 
-export function qualityOf<F extends string>({ clock, timeMs }: SignedRecord, findings: readonly F[]) {
-  return { clock: clock ?? 'not-stated', timeMs: timeMs ?? null, findings }
+export function qualityOf<F extends string>(
+  { clock, timeMs }: Pick<SignedRecord, 'clock' | 'timeMs'>,
+  findings: readonly F[],
+) {
+  return { clock: clock ?? 'not-stated', findings, timeMs: timeMs ?? null }
 }
 
 /** Returns the number of readings, and the first and the last one. The others are in the record itself. */

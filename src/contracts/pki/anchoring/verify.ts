@@ -1,7 +1,8 @@
 import { isProblem } from '../../../metrology/formats/frozen/problem.ts'
 import { readAnyRecord, readIsoTimedRecord } from '../../../metrology/rules/pki/any-record.ts'
 import { judgeInAllZones } from '../../../metrology/rules/pki/batch-verdict.ts'
-import { assess, findingsIn, isNew } from '../../../metrology/rules/pki/findings/findings.ts'
+import { assessOutline, findingsIn, isNew } from '../../../metrology/rules/pki/findings/findings.ts'
+import { outlineOf } from '../../../metrology/rules/pki/findings/outline.ts'
 import { withVerification } from '../../../metrology/rules/pki/findings/verification.ts'
 import { NOW_KNOWN } from '../../../metrology/rules/pki/key-status.ts'
 import { judgeRecord } from '../../../metrology/rules/pki/record-verdict.ts'
@@ -43,12 +44,12 @@ export const verify = (rules: Rules) =>
       if (isProblem(judged)) return ctx.refuse('pki/bad-record', judged.problem)
       const { key, signed, cryptographic } = judged
       const last = openSeries(ctx.state, rules, record.instrument, key.number).counters[signed.stream]
-      const isOld = !isNew(signed, last)
-      const context = { curve: key.curve, serial: record.serial, latestMs: undefined }
+      const outline = outlineOf(signed, { curve: key.curve, serial: record.serial })
+      const isOld = !isNew(outline, last)
       // If the record's counter is not new, do not compare the record with the last anchored one, because being older
       // than that one would cause false findings on its values and times. Also drop `begin-missing`, because the start
       // of its metering transaction may already be anchored.
-      const own = assess(signed, { ...context, last: isOld ? undefined : last }).findings
+      const own = assessOutline(outline, isOld ? undefined : last, undefined).findings
       const findings = isOld
         ? findingsIn((it) => it === 'counter-not-new' || (it !== 'begin-missing' && own.includes(it)))
         : own

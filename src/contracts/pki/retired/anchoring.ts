@@ -14,7 +14,7 @@ import { counterQuality, qualityOf, quantityOf, readingsOf } from '../anchoring/
 import { Clock, Counter, formatArgument, Instrument, KeyNumber, Message, Signature } from '../arguments.ts'
 import { loadInstrument, loadKey } from '../instruments/instrument.ts'
 import { lastCounters } from '../records.ts'
-import { examineRecord, signingKey } from '../tasks.ts'
+import { examineRecord, signerOf } from '../tasks.ts'
 import type { Rules } from '../versions.ts'
 
 /** Anchoring and verifying a record before `judgesEachRegister`. */
@@ -25,7 +25,7 @@ export const anchor = (rules: Rules) =>
     handler(ctx, { key: wanted, instrument, format }) {
       const record = loadInstrument(ctx, instrument)
       const key = loadKey(ctx, record, wanted)
-      const examined = ctx.run(examineRecord, signingKey(key))
+      const examined = ctx.run(examineRecord, signerOf(record, key))
       if (isProblem(examined)) return ctx.refuse('pki/bad-record', examined.problem)
       const { signed, cryptographic, messageHash } = examined
       const { counter, counterSigned, stream } = signed

@@ -55,10 +55,14 @@ export interface LastKnown extends SessionBefore {
   readonly trustedTimeMs: number | null
 }
 
-/** The context that a record is checked against. */
-export interface QualityContext {
+/** The curve of the key that signed a record, and the instrument's registered serial number. */
+export interface InstrumentFacts {
   readonly curve: string
   readonly serial: string | null
+}
+
+/** The context that a record is checked against. */
+export interface QualityContext extends InstrumentFacts {
   /** The last record in the same counter stream. */
   readonly last: LastKnown | undefined
   /** The latest time that the network considers possible, or `undefined` if it is unknown. */
@@ -69,7 +73,7 @@ export interface QualityContext {
 export const isWeakCurve = (curve: string): boolean => curve.startsWith('secp192')
 
 /** Returns the findings whose rules are the same in all contract versions. None depends on earlier records. */
-export function ownFindings(record: SignedRecord, { serial, curve }: QualityContext) {
+export function ownFindings(record: SignedRecord, { serial, curve }: InstrumentFacts) {
   const { timeMs, clock, readings, serials } = record
   return {
     'counter-not-signed': !record.counterSigned,

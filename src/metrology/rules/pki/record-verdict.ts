@@ -59,7 +59,7 @@ export interface RecordQuestion {
 }
 
 /** Returns the time at which the key must have been entitled: the signed time of the record, if its clock was set. */
-export function judgedTime({ timeMs, clock }: SignedRecord): TimeMs | undefined {
+export function judgedTime({ timeMs, clock }: Pick<SignedRecord, 'timeMs' | 'clock'>): TimeMs | undefined {
   return clock === 'unknown' ? undefined : timeMs
 }
 

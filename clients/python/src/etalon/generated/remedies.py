@@ -286,6 +286,7 @@ REMEDIES: dict[str, str] = {
     "org/change-unseen": "Upgrade etalon on this machine, and read the proposal again. To approve it anyway, pass `--unseen`.",
     "org/needs-governance": "Switch governance first: `etalon org propose contract governance 2.4.0`.",
     "org/no-initial-state": "Write the contract with `defineContract`, or give it `genesisWhenAdded: true`, and restart the replicas. To add it with an empty state, pass `--without-initial-state`.",
+    "org/unsafe-version": "Go back no further than pki 2.1.0.",
     "org/version-unseen": "Install a release that has the version, and vote with it. To vote without it, pass `--unseen`.",
     "org/would-stop": "Install the version on the replicas that lack it, or cancel its switch.",
     "p2p/bad-transport-key": "Restore the key file from its backup, or create a new one and update the view with its peer id.",

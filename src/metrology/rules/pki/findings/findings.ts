@@ -1,8 +1,8 @@
-import { type LastKnown, ownFindings, QUALITY_FINDINGS, type QualityContext } from '../record-quality.ts'
+import { type LastKnown, QUALITY_FINDINGS, type QualityContext } from '../record-quality.ts'
 import type { SignedRecord } from '../signed-record.ts'
-import { byRegister, judgeRegisters, type KnownRegister, type Link } from './registers.ts'
-import { goesBack, isClockSet, isLocal, judgeTime } from './times.ts'
-import { beginFirst, endsEarlier, isBegin, isRegisterReplaced, leavesOpen, signedMs } from './transaction.ts'
+import { outlineOf, type RecordOutline } from './outline.ts'
+import { judgeRegisters, type KnownRegister, type Link } from './registers.ts'
+import { judgeTime } from './times.ts'
 
 /** Findings on a record, as pki 2.1.0 and all offline checks report them. */
 
@@ -53,58 +53,59 @@ const NO_RECORD = { registers: [], isOpen: false, recordTimeMs: null, trustedTim
  * Returns whether a record comes after the last one. If the instrument numbers transactions rather than records, the
  * record that ends the open transaction may have the same counter as the last one.
  */
-export function isNew({ counter, countsTransactions, readings }: SignedRecord, last: SeriesState | undefined): boolean {
+export function isNew({ counter, endsCountedTransaction }: RecordOutline, last: SeriesState | undefined): boolean {
   if (counter === undefined || last === undefined || counter > last.counter) return true
-  const isOpen = last.isOpen && last.readCounter === counter && last.counter === counter
-  return countsTransactions === true && isOpen && leavesOpen(readings) === false
+  return endsCountedTransaction === true && last.isOpen && last.readCounter === counter && last.counter === counter
 }
 
-/** Assesses a record on its own, and against the last valid record in the same counter stream. */
-export function assess(
+/**
+ * Assesses a record on its own, and against the last valid record in the same counter stream. The finding
+ * `verification-expired` needs the instrument's history, so verification.ts adds it.
+ */
+export const assess = (
   record: SignedRecord,
   context: QualityContext & { readonly last: SeriesState | undefined },
+): Assessment => assessOutline(outlineOf(record, context), context.last, context.latestMs)
+
+/**
+ * Like `assess`, for a record whose outline is known.
+ * @param latestMs the latest time that the network considers possible, or `undefined` if it is unknown
+ */
+export function assessOutline(
+  outline: RecordOutline,
+  last: SeriesState | undefined,
+  latestMs: number | undefined,
 ): Assessment {
-  const { last } = context
   const before: Omit<SeriesState, 'counter'> = last ?? NO_RECORD
-  const { counter = last?.counter ?? 0, firstCounter = counter } = record
-  const readings = beginFirst(record.readings)
+  const { counter = last?.counter ?? 0, firstCounter = counter, begins, endsEarlier } = outline
   const gap = last === undefined ? 0 : Math.max(0, firstCounter - last.counter - 1)
-  const link = linkOf(readings, last, firstCounter)
-  const lists = byRegister(readings)
-  const { isDecreasing, registers } = judgeRegisters(lists, before.registers, link)
-  const { isInFuture, isBeforeLast, times } = judgeTime(record, before, context.latestMs)
-  const isOpen = leavesOpen(readings) ?? before.isOpen
-  const begin = readings.findLast(isBegin)
-  const interrupts = before.isOpen && begin !== undefined && link !== 'repeats' && !endsEarlier(readings)
-  const own: Partial<Record<RecordFinding, boolean>> = ownFindings(record, context)
-  const applies: Readonly<Record<Exclude<RecordFinding, keyof ReturnType<typeof ownFindings>>, boolean>> = {
-    'counter-gap': gap > 0 || counter > firstCounter + 1,
-    'counter-not-new':
-      !isNew(record, last) ||
-      (firstCounter !== counter && firstCounter <= (last?.counter ?? -1)) ||
-      firstCounter > counter,
-    'time-in-future': isInFuture,
-    'time-backwards': isBeforeLast || goesBack(readings, lists.values()),
-    'clock-changed': isClockSet(lists.values()),
-    'value-decreasing': isDecreasing,
-    'register-changed': isRegisterReplaced(readings),
-    'begin-missing': !before.isOpen && endsEarlier(readings),
-    'end-missing': (interrupts && link === 'continues') || (record.countsTransactions === true && isOpen),
-    'zone-not-signed': isLocal(readings),
-    // This finding needs the instrument's history, so verification.ts adds it.
-    'verification-expired': false,
-  }
-  const beginMs = begin === undefined ? before.beginMs : signedMs(begin)
+  const link = linkOf(outline, last, firstCounter)
+  const { isDecreasing, registers } = judgeRegisters(outline.registers, before.registers, link)
+  const { isInFuture, isBeforeLast, times } = judgeTime(outline.time, before, latestMs)
+  const isOpen = outline.leavesOpen ?? before.isOpen
+  const interrupts = before.isOpen && begins !== undefined && link !== 'repeats' && !endsEarlier
+  const overlaps = firstCounter !== counter && firstCounter <= (last?.counter ?? -1)
+  const countsTransactions = outline.endsCountedTransaction !== undefined
+
+  const found: RecordFinding[] = [...outline.findings]
+  if (gap > 0 || counter > firstCounter + 1) found.push('counter-gap')
+  if (!isNew(outline, last) || overlaps || firstCounter > counter) found.push('counter-not-new')
+  if (isInFuture) found.push('time-in-future')
+  if (isBeforeLast) found.push('time-backwards')
+  if (isDecreasing) found.push('value-decreasing')
+  if (!before.isOpen && endsEarlier) found.push('begin-missing')
+  if ((interrupts && link === 'continues') || (countsTransactions && isOpen)) found.push('end-missing')
+  const findings = found.length < 2 ? found : findingsIn((it) => found.includes(it))
+
+  const beginMs = begins === undefined ? before.beginMs : begins.lastMs
   const { recordTimeMs, trustedTimeMs } = times
   const closed = { counter, isOpen, readCounter: counter, recordTimeMs, registers, trustedTimeMs }
   const state = isOpen && beginMs !== undefined ? { beginMs, ...closed } : closed
-  const findings = findingsIn((it) => own[it] ?? applies[it as keyof typeof applies])
   return { findings, gap, interrupts, state }
 }
 
-function linkOf(readings: SignedRecord['readings'], last: SeriesState | undefined, firstCounter: number): Link {
+function linkOf({ begins }: RecordOutline, last: SeriesState | undefined, firstCounter: number): Link {
   if (last?.isOpen !== true) return 'apart'
-  const begin = readings.find(isBegin)
-  if (begin !== undefined && (last.beginMs === undefined || last.beginMs === signedMs(begin))) return 'repeats'
+  if (begins !== undefined && (last.beginMs === undefined || last.beginMs === begins.firstMs)) return 'repeats'
   return firstCounter <= (last.readCounter ?? last.counter) + 1 ? 'continues' : 'apart'
 }

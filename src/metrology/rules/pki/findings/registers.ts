@@ -19,12 +19,18 @@ export type KnownRegister = RegisterValue & {
  */
 export type Link = 'continues' | 'repeats' | 'apart'
 
+/** What the comparison needs of a cumulative register's reading. */
+export interface CountedReading extends Pick<Reading, 'obis' | 'value' | 'unit' | 'reason'> {
+  /** Set if the meter reports an error. */
+  readonly isFaulty: true | undefined
+}
+
 type Measured = Pick<Reading, 'obis' | 'value'> & { readonly unit?: string | null | undefined }
 
 const keyOf = ({ obis = '', unit = null }: Measured): string => (isEnergy(unit) ? obis : `${obis} ${unit}`)
 
 /** Groups readings by register, keeping their order. Readings without a value form a separate group. */
-export function byRegister(readings: readonly Reading[]): ReadonlyMap<string, readonly Reading[]> {
+export function byRegister(readings: readonly Reading[]): readonly (readonly Reading[])[] {
   const lists = new Map<string, Reading[]>()
   for (const reading of readings) {
     const key = reading.value === undefined ? 'events' : keyOf(reading)
@@ -36,8 +42,7 @@ export function byRegister(readings: readonly Reading[]): ReadonlyMap<string, re
   // registers, which cannot be told apart.
   const isMixed = (list: readonly Reading[]): boolean =>
     list[0]?.obis === undefined && new Set(list.map(({ timeMs, reason }) => `${timeMs} ${reason}`)).size < list.length
-  for (const [key, list] of lists) if (isMixed(list)) lists.delete(key)
-  return lists
+  return [...lists.values()].filter((list) => !isMixed(list))
 }
 
 /**
@@ -47,24 +52,34 @@ export function byRegister(readings: readonly Reading[]): ReadonlyMap<string, re
 const countsUp = ({ accumulating, obis, unit, value }: Reading): boolean =>
   value !== undefined && (accumulating || (obis === undefined && isEnergy(unit)))
 
+/** Returns the readings of those registers that are cumulative. */
+export const countedIn = (lists: readonly (readonly Reading[])[]): readonly (readonly CountedReading[])[] =>
+  lists.filter((list) => countsUp(list.at(-1) as Reading)).map((list) => list.map(counted))
+
+function counted(reading: Reading): CountedReading {
+  const { obis, value, unit, reason } = reading
+  return { obis, value, unit, reason, isFaulty: reportsError(reading) || undefined }
+}
+
 /** Returns whether any cumulative register has decreased, and the register values to remember. */
 export function judgeRegisters(
-  lists: ReadonlyMap<string, readonly Reading[]>,
+  lists: readonly (readonly CountedReading[])[],
   before: readonly KnownRegister[],
   link: Link,
 ): { readonly isDecreasing: boolean; readonly registers: readonly KnownRegister[] } {
-  const known = new Map(before.map((it) => [keyOf(it), it]))
+  const known = new Map<string, KnownRegister>()
+  for (const register of before) known.set(keyOf(register), register)
   let isDecreasing = false
-  for (const [key, list] of lists) {
-    const newest = list.at(-1)
-    if (newest === undefined || !countsUp(newest)) continue
+  for (const list of lists) {
+    const newest = list.at(-1) as CountedReading
+    const key = keyOf(newest)
     const earlier = known.get(key)
     if (link === 'repeats' && !isBegin(newest) && isBelow(newest, earlier)) isDecreasing = true
     let last = link === 'repeats' ? undefined : earlier
     for (const reading of list) {
       const mayHaveRestarted = last === earlier && link === 'apart'
       if (isBelow(reading, last) && !isRestart(reading, last, mayHaveRestarted)) isDecreasing = true
-      if (!reportsError(reading)) last = knownAfter(reading, last)
+      if (reading.isFaulty !== true) last = knownAfter(reading, last)
     }
     if (last === undefined) continue
     known.delete(key)
@@ -73,12 +88,13 @@ export function judgeRegisters(
   return { isDecreasing, registers: [...known.values()].slice(-REGISTERS_MAX) }
 }
 
-function isBelow({ value, unit }: Reading, last: KnownRegister | undefined): boolean {
-  const [now, before] = [comparable({ obis: '', value, unit }), last && comparable(last)]
+function isBelow({ value, unit }: CountedReading, last: KnownRegister | undefined): boolean {
+  if (last === undefined) return false
+  const [now, before] = [comparable({ obis: '', value, unit }), comparable(last)]
   return now !== undefined && before !== undefined && compareDecimals(now.value, before.value) < 0
 }
 
-const isZero = ({ value = '' }: Reading): boolean => parseDecimal(value)?.unscaled === 0n
+const isZero = ({ value = '' }: CountedReading): boolean => parseDecimal(value)?.unscaled === 0n
 
 /**
  * Returns whether a lower value is explained by a register that resets for each transaction. OCMF defines OBIS codes
@@ -86,7 +102,7 @@ const isZero = ({ value = '' }: Reading): boolean => parseDecimal(value)?.unscal
  * starts at zero, and as a running total if its last transaction started above zero.
  * @param isBeginUnseen whether a transaction may have started between the two readings
  */
-function isRestart(reading: Reading, last: KnownRegister | undefined, isBeginUnseen: boolean): boolean {
+function isRestart(reading: CountedReading, last: KnownRegister | undefined, isBeginUnseen: boolean): boolean {
   if (reading.reason === undefined || (!isBegin(reading) && !isBeginUnseen)) return false
   const code = parseObis(reading.obis ?? '')
   if (!isProblem(code) && isTransactionRegister(code)) return true
@@ -96,7 +112,7 @@ function isRestart(reading: Reading, last: KnownRegister | undefined, isBeginUns
   return last?.fromZero ?? (!isProblem(code) && (code.c >= 128 || (code.f >= 128 && code.f < 255)))
 }
 
-function knownAfter(reading: Reading, last: KnownRegister | undefined): KnownRegister {
+function knownAfter(reading: CountedReading, last: KnownRegister | undefined): KnownRegister {
   const { obis = '', value = '', unit = null } = reading
   const fromZero = isBegin(reading) ? isZero(reading) : last?.fromZero
   return fromZero === undefined ? { obis, unit, value } : { fromZero, obis, unit, value }

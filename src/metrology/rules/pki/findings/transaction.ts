@@ -2,7 +2,7 @@ import type { Reading } from '../../../formats/frozen/reading.ts'
 
 /** Helpers that interpret one record's readings as a transaction, which is a charging process from start to end. */
 
-export const isBegin = ({ reason }: Reading): boolean => reason === 'B'
+export const isBegin = ({ reason }: Pick<Reading, 'reason'>): boolean => reason === 'B'
 
 /**
  * Returns whether a reading ends a transaction: normally, locally, remotely, by an abort or by a power failure (OCMF,

@@ -17,10 +17,21 @@ export type MoreFindings = (
   otherMs: TimeMs | undefined,
 ) => readonly RecordFinding[]
 
-/** Adds `verification-expired` if it applies. A local time must be past the period's end in every time zone. */
-export const withVerification: MoreFindings = (findings, instrument, signed, otherMs) => {
-  const localMs = signed.readings.at(-1)?.localMs
-  const times = localMs === undefined ? [judgedTime(signed) ?? otherMs] : [localMs - ZONES.east, localMs - ZONES.west]
-  const isOver = times.every((timeMs) => timeMs !== undefined && isVerificationOver(instrument, timeMs))
+/** Adds `verification-expired` if it applies. */
+export const withVerification: MoreFindings = (findings, instrument, signed, otherMs) =>
+  withVerificationAt(findings, instrument, judgedTime(signed) ?? otherMs, signed.readings.at(-1)?.localMs)
+
+/**
+ * Like `withVerification`, but takes the record's times.
+ * @param localMs the signed local time, if the zone is not signed. It must be past the period's end in every time zone
+ */
+export function withVerificationAt(
+  findings: readonly RecordFinding[],
+  instrument: InstrumentRecord,
+  timeMs: TimeMs | undefined,
+  localMs: number | undefined,
+): readonly RecordFinding[] {
+  const times = localMs === undefined ? [timeMs] : [localMs - ZONES.east, localMs - ZONES.west]
+  const isOver = times.every((it) => it !== undefined && isVerificationOver(instrument, it))
   return isOver ? [...findings, 'verification-expired'] : findings
 }
