@@ -2134,6 +2134,7 @@ export interface PkiQueries {
       readonly counterSigned: boolean
       readonly lastCounter: number | null
       readonly clock: string
+      readonly timeMs: number | null
       readonly findings: readonly (
         | 'begin-missing'
         | 'clock-changed'
@@ -2159,7 +2160,6 @@ export interface PkiQueries {
         | 'weak-curve'
         | 'zone-not-signed'
       )[]
-      readonly timeMs: number | null
     }
     readonly quantity: Json
     readonly readings: {

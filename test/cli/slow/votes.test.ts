@@ -99,7 +99,7 @@ it('an older contract version needs the consent of its proposer and of each vote
 })
 
 it('a vote back to pki 2.0.0 is refused even with --yes, but can be rejected', async () => {
-  const refusal = { exit: 2, stderr: expect.stringContaining('org/unsafe-version') }
+  const refusal = { exit: 1, stderr: expect.stringContaining('org/unsafe-version') }
   expect(await by('nmi', 'propose', 'contract', 'pki', '2.0.0', '--yes')).toMatchObject(refusal)
   const changes = [{ kind: 'contract', contract: 'pki', version: '2.0.0', code: builtInCode('pki', '2.0.0'), from: 0 }]
   const args = JSON.stringify({ title: 'back', changes, expiresMs: Date.now() + 3_600_000 })

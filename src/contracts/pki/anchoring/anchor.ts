@@ -110,6 +110,8 @@ export const anchor = (rules: Rules) =>
       // later.
       const local: { readonly localMs?: number } = localMs === undefined ? {} : { localMs }
       const { count, first, last: newest = first } = examined.readings
+      const { clock, timeMs } = qualityOf(examined, findings)
+      // All fields are in canonical order, which is faster to encode.
       return {
         counter,
         counterSigned,
@@ -119,7 +121,7 @@ export const anchor = (rules: Rules) =>
         key: number,
         legal: { knownAtHeight: ctx.height, ...local, status: 'active', timeMs: judgedMs, verdict },
         previous: last?.counter ?? null,
-        quality: qualityOf(examined, findings),
+        quality: { clock, findings, timeMs },
         quantity,
         readings: { count, first, last: newest },
       }

@@ -9,7 +9,7 @@ export function qualityOf<F extends string>(
   { clock, timeMs }: Pick<SignedRecord, 'clock' | 'timeMs'>,
   findings: readonly F[],
 ) {
-  return { clock: clock ?? 'not-stated', findings, timeMs: timeMs ?? null }
+  return { clock: clock ?? 'not-stated', timeMs: timeMs ?? null, findings }
 }
 
 /** Returns the number of readings, and the first and the last one. The others are in the record itself. */
