@@ -31,6 +31,8 @@ const BATCH_PAGES = 32
 const leafBatch = new NodeBatch(LEAF_TAG, BATCH_PAGES * PAGE_SLOTS)
 const batches = [leafBatch, ...[8, 4, 2, 1].map((nodes) => new NodeBatch(NODE_TAG, BATCH_PAGES * nodes))]
 
+const ownBytes = (length: number): Uint8Array => new Uint8Array(length)
+
 export const isLeaf = (slot: Uint8Array): boolean => slot.length === LEAF_LENGTH
 
 /** Returns the 4 bits of a key hash that select the slot in a page at the given depth. */
@@ -93,12 +95,12 @@ export class StatePage {
   /** A bitmap of the slots in which the page may differ from the one that it replaces in the tree. */
   readonly changedSlots: number
 
-  private constructor(leaves: number, branches: number, changedSlots = ALL_SLOTS) {
+  private constructor(leaves: number, branches: number, changedSlots = ALL_SLOTS, allocate = ownBytes) {
     this.changedSlots = changedSlots
     this.#leaves = leaves
     this.#occupied = leaves | branches
     const length = encodedLength(leaves, branches)
-    const data = new Uint8Array(this.#hasMemo() ? length + MEMO_LENGTH : length)
+    const data = allocate(this.#hasMemo() ? length + MEMO_LENGTH : length)
     data[0] = leaves >> 8
     data[1] = leaves
     data[2] = branches >> 8
@@ -160,8 +162,9 @@ export class StatePage {
    * Returns a copy of the page with changed slots.
    * @param changed a bitmap of the slots to change. If bit i is set, slot i becomes `slots[i]`
    * @param isNew whether the tree has no page in the copy's place yet
+   * @param allocate returns zeroed memory for the copy
    */
-  with(changed: number, slots: readonly Slot[], isNew = false): StatePage {
+  with(changed: number, slots: readonly Slot[], isNew = false, allocate = ownBytes): StatePage {
     let leaves = this.#leaves & ~changed
     let branches = this.#occupied & ~this.#leaves & ~changed
     for (let rest = changed; rest !== 0; rest &= rest - 1) {
@@ -170,7 +173,7 @@ export class StatePage {
       if (slot !== undefined && isLeaf(slot)) leaves |= bit
       else if (slot !== undefined) branches |= bit
     }
-    const page = new StatePage(leaves, branches, isNew ? ALL_SLOTS : changed)
+    const page = new StatePage(leaves, branches, isNew ? ALL_SLOTS : changed, allocate)
     if (leaves === this.#leaves && page.#occupied === this.#occupied) this.#replaceSlots(page.#data, changed, slots)
     else this.#copySlots(page.#data, changed, slots)
     if (page.#hasMemo() && this.#hasMemo()) page.#known = this.#known & ~nodesAbove(changed)
