@@ -1,6 +1,7 @@
 import type { IncomingMessage, Server } from 'node:http'
 import type { Socket } from 'node:net'
 import { type WebSocket, WebSocketServer } from 'ws'
+import { needingPaths } from '../../base/crypto/shared-paths.ts'
 import {
   CHANNEL_MESSAGE_BYTES_MAX,
   CHANNEL_SUBMISSIONS_MAX,
@@ -128,11 +129,12 @@ class ServerChannel {
   readonly #modules: ApiModules
   readonly #submitter: Submitter
   readonly #authorization: string | undefined
-  #receipts = new Map<FinalBlock, ChannelReceipt[]>()
+  #receipts = new Map<FinalBlock, Pick<ChannelReceipt, 'ref' | 'index'>[]>()
   #refusals: ChannelRefusal[] = []
   #pending = 0
   #viewSent: ViewId = 0
   #flushing = false
+  #takesSharedPaths = false
 
   constructor(socket: WebSocket, modules: ApiModules, submitter: Submitter, authorization?: string) {
     this.#socket = socket
@@ -150,11 +152,13 @@ class ServerChannel {
       this.#socket.close(1008, 'the bearer token is no longer known here')
       return
     }
-    const submissions = data && decodeChannelRequest(data)
-    if (submissions === undefined) {
+    const request = data && decodeChannelRequest(data)
+    if (request === undefined) {
       this.#socket.close(1007, `not a request of this channel with at most ${CHANNEL_SUBMISSIONS_MAX} transactions`)
       return
     }
+    const { submissions } = request
+    this.#takesSharedPaths ||= request.takesSharedPaths
     // Browsers cannot send pings, so a client checks the connection with an empty request.
     if (submissions.length === 0) {
       this.#flushSoon()
@@ -182,7 +186,7 @@ class ServerChannel {
     }
     const { block, index } = outcome
     const receipts = this.#receipts.get(block) ?? []
-    receipts.push({ ref, index, receipt: block.receipts[index] as Uint8Array, path: block.receiptTree.path(index) })
+    receipts.push({ ref, index })
     this.#receipts.set(block, receipts)
     this.#flushSoon()
   }
@@ -201,16 +205,24 @@ class ServerChannel {
   #flush(): void {
     this.#flushing = false
     if (this.#socket.readyState !== this.#socket.OPEN) return
-    const blocks: ChannelBlock[] = [...this.#receipts].map(([{ sealed, finality }, receipts]) => ({
-      sealed,
-      finality,
-      receipts,
-    }))
+    const blocks = [...this.#receipts].map(([block, receipts]) => this.#proven(block, receipts))
     const refusals = this.#refusals
     this.#receipts = new Map()
     this.#refusals = []
     this.#socket.send(encodeChannelAnswer({ blocks, refusals, ...this.#newViews(blocks) }))
     if (this.#socket.bufferedAmount > UNREAD_BYTES_MAX) this.#holdBack()
+  }
+
+  #proven(block: FinalBlock, wanted: readonly Pick<ChannelReceipt, 'ref' | 'index'>[]): ChannelBlock {
+    const { sealed, finality, receiptTree } = block
+    const needsPath = this.#takesSharedPaths ? needingPaths(wanted.map(({ index }) => index)) : () => true
+    const receipts = wanted.map(({ ref, index }) => ({
+      ref,
+      index,
+      receipt: block.receipts[index] as Uint8Array,
+      path: needsPath(index) ? receiptTree.path(index) : [],
+    }))
+    return { sealed, finality, receipts }
   }
 
   /** Returns the view links that the client needs for these blocks and has not yet received on this channel. */

@@ -1,6 +1,5 @@
 import type { Finality, SealedHeader, ViewLink } from '../types/index.ts'
 import { certificateToWire, decodeHeader, decodeReceipt, finalityFromWire } from './block.ts'
-import { HashSharingReader } from './hash-sharing-reader.ts'
 import type { ProvenReceipt } from './proven-receipt.ts'
 import type { Sha256 } from './statements.ts'
 import { decodeViewLinks, encodeViewLinks } from './view-links.ts'
@@ -15,6 +14,12 @@ export interface ChannelSubmission {
   readonly ref: number
   /** Encoded transaction. */
   readonly transaction: Uint8Array
+}
+
+export interface ChannelRequest {
+  readonly submissions: readonly ChannelSubmission[]
+  /** Whether the client can work out the audit paths inside a run of receipts (see crypto/shared-paths.ts). */
+  readonly takesSharedPaths: boolean
 }
 
 export interface ChannelRefusal {
@@ -36,6 +41,7 @@ export interface ChannelReceipt {
   readonly index: number
   /** Encoded receipt. */
   readonly receipt: Uint8Array
+  /** Empty inside a run of receipts, if the client takes shared paths. */
   readonly path: readonly Uint8Array[]
 }
 
@@ -57,15 +63,19 @@ export const CHANNEL_MESSAGE_BYTES_MAX = 4 * 1024 * 1024
  */
 export const CHANNEL_SUBMISSIONS_MAX = 4_096
 
-export function encodeChannelRequest(submissions: readonly ChannelSubmission[]): Uint8Array {
-  return encodeWire(wire.ChannelRequest, { submit: submissions as ChannelSubmission[] })
+export function encodeChannelRequest(submissions: readonly ChannelSubmission[], takesSharedPaths = false): Uint8Array {
+  return encodeWire(wire.ChannelRequest, { submit: submissions as ChannelSubmission[], sharedPaths: takesSharedPaths })
 }
 
 /** Decodes a client's message. Returns `undefined` if it is malformed. */
-export function decodeChannelRequest(bytes: Uint8Array): readonly ChannelSubmission[] | undefined {
+export function decodeChannelRequest(bytes: Uint8Array): ChannelRequest | undefined {
   const carried = decodeWire(wire.ChannelRequest, bytes, FIELDS_MAX.lists)
   if (carried === undefined || carried.submit.length > CHANNEL_SUBMISSIONS_MAX) return undefined
-  return carried.submit.map(({ ref, transaction }) => ({ ref: ref ?? 0, transaction: transaction ?? new Uint8Array() }))
+  const submissions = carried.submit.map(({ ref, transaction }) => ({
+    ref: ref ?? 0,
+    transaction: transaction ?? new Uint8Array(),
+  }))
+  return { submissions, takesSharedPaths: carried.sharedPaths }
 }
 
 export function encodeChannelAnswer(answer: ChannelAnswer): Uint8Array {
@@ -83,7 +93,7 @@ export function encodeChannelAnswer(answer: ChannelAnswer): Uint8Array {
 
 /** Decodes a replica's message. Returns `undefined` if it is malformed. Its content is not verified yet. */
 export function decodeChannelAnswer(sha256: Sha256, bytes: Uint8Array): ChannelAnswer | undefined {
-  const carried = decodeWire(wire.ChannelReply, new HashSharingReader(bytes), FIELDS_MAX.bulk)
+  const carried = decodeWire(wire.ChannelReply, bytes, FIELDS_MAX.bulk)
   if (carried === undefined) return undefined
   const blocks: ChannelBlock[] = []
   for (const block of carried.blocks) {
@@ -110,10 +120,17 @@ export function decodeChannelAnswer(sha256: Sha256, bytes: Uint8Array): ChannelA
   return views && { blocks, refusals, views }
 }
 
-/** Converts a receipt that arrived over the channel to the form that the client verifies and stores. */
-export function provenFromChannel(block: ChannelBlock, carried: ChannelReceipt): ProvenReceipt | undefined {
+/**
+ * Converts a receipt that arrived over the channel to the form that the client stores.
+ * @param path its complete audit path
+ */
+export function provenFromChannel(
+  block: ChannelBlock,
+  carried: ChannelReceipt,
+  path: readonly Uint8Array[],
+): ProvenReceipt | undefined {
   const receipt = decodeReceipt(carried.receipt)
   if (receipt === undefined) return undefined
   const { sealed, finality } = block
-  return { receipt, receiptBytes: carried.receipt, index: carried.index, path: carried.path, sealed, finality }
+  return { receipt, receiptBytes: carried.receipt, index: carried.index, path, sealed, finality }
 }

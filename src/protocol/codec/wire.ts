@@ -40,11 +40,11 @@ function countedTag(this: CountingReader): number {
  */
 export function decodeWire<T>(
   type: Decoder<T>,
-  input: Uint8Array | protobuf.Reader,
+  input: Uint8Array,
   fieldsMax: number = FIELDS_MAX.plain,
 ): T | undefined {
   try {
-    const reader = (input instanceof protobuf.Reader ? input : protobuf.Reader.create(input)) as CountingReader
+    const reader = protobuf.Reader.create(input) as CountingReader
     reader.fieldsLeft = fieldsMax
     reader.tag = countedTag
     return type.decode(reader)

@@ -27,7 +27,7 @@ async function refusingVoter(firstCode: string): Promise<string> {
   server.on('connection', (socket, { headers }) => {
     upgrades.push(JSON.stringify(headers))
     socket.on('message', (data) => {
-      const refusals = decodeChannelRequest(data).map(({ ref }) => {
+      const refusals = decodeChannelRequest(data).submissions.map(({ ref }) => {
         const code = codes.shift() ?? 'identity/revoked'
         return { ref, code, detail: 'no', retryAfterMs: 10 }
       })

@@ -37,9 +37,14 @@ async function faultyVoter(given?, onTransaction?) {
     headers.push(request.headers)
     socket.on('message', (data) => {
       messages.push(data)
-      if (decodeChannelRequest(data).length > 0) onTransaction?.()
+      if (decodeChannelRequest(data).submissions.length > 0) onTransaction?.()
       const code = codes.length > 1 ? codes.shift() : codes[0]
-      const refusals = decodeChannelRequest(data).map(({ ref }) => ({ ref, code, detail: 'no', retryAfterMs: 10 }))
+      const refusals = decodeChannelRequest(data).submissions.map(({ ref }) => ({
+        ref,
+        code,
+        detail: 'no',
+        retryAfterMs: 10,
+      }))
       if (code !== undefined) socket.send(encodeChannelAnswer({ blocks: [], refusals }))
     })
   })

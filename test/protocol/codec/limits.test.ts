@@ -516,7 +516,7 @@ describe('the frame and channel decoders', () => {
   it('limit the number of transactions in one channel message', () => {
     const request = (length: number) =>
       decodeChannelRequest(encodeChannelRequest(many(length, (ref) => ({ ref, transaction: Uint8Array.of(1) }))))
-    expect(request(CHANNEL_SUBMISSIONS_MAX)).toHaveLength(CHANNEL_SUBMISSIONS_MAX)
+    expect(request(CHANNEL_SUBMISSIONS_MAX)?.submissions).toHaveLength(CHANNEL_SUBMISSIONS_MAX)
     expect(request(CHANNEL_SUBMISSIONS_MAX + 1)).toBeUndefined()
   })
 })

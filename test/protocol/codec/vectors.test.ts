@@ -345,7 +345,7 @@ describe('the wire format is pinned byte for byte for', () => {
       'channel.json',
       hexOf({ request, answer, 'empty answer': encodeChannelAnswer({ blocks: [], refusals: [] }) }),
     )
-    expect(plain(decodeChannelRequest(request))).toEqual(plain(SUBMISSIONS))
+    expect(plain(decodeChannelRequest(request))).toEqual(plain({ submissions: SUBMISSIONS, takesSharedPaths: false }))
     expect(plain(decodeChannelAnswer(sha256, answer))).toEqual(plain(ANSWER))
   })
 })

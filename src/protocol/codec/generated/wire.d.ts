@@ -4634,6 +4634,9 @@ export namespace etalon {
         /** ChannelRequest submit. */
         submit: etalon.ChannelSubmit.$Properties[];
 
+        /** ChannelRequest sharedPaths. */
+        sharedPaths: boolean;
+
         /**
          * Encodes the specified ChannelRequest message. Does not implicitly {@link etalon.ChannelRequest.verify|verify} messages.
          * @param message ChannelRequest message or plain object to encode
@@ -4660,6 +4663,9 @@ export namespace etalon {
 
             /** ChannelRequest submit */
             submit?: (etalon.ChannelSubmit.$Properties[]|null);
+
+            /** ChannelRequest sharedPaths */
+            sharedPaths?: (boolean|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];

@@ -7240,6 +7240,7 @@ export const etalon = $root.etalon = (() => {
         };
 
         ChannelRequest.prototype.submit = $util.emptyArray;
+        ChannelRequest.prototype.sharedPaths = false;
 
         ChannelRequest.encode = function (message, writer, _depth) {
             if (!writer)
@@ -7251,6 +7252,8 @@ export const etalon = $root.etalon = (() => {
             if (message.submit != null && message.submit.length)
                 for (let i = 0; i < message.submit.length; ++i)
                     $root.etalon.ChannelSubmit.encode(message.submit[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+            if (message.sharedPaths != null && $Object.hasOwnProperty.call(message, "sharedPaths") && message.sharedPaths !== false)
+                writer.uint32(16).bool(message.sharedPaths);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -7264,7 +7267,7 @@ export const etalon = $root.etalon = (() => {
                 _depth = 0;
             if (_depth > $Reader.recursionLimit)
                 throw $Error("max depth exceeded");
-            let end, message;
+            let end, message, value;
             if (length === $undefined)
                 end = reader.len;
             else {
@@ -7290,6 +7293,15 @@ export const etalon = $root.etalon = (() => {
                         if (!(message.submit && message.submit.length))
                             message.submit = [];
                         message.submit.push($root.etalon.ChannelSubmit.decode(reader, reader.size(), $undefined, _depth + 1));
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.bool())
+                            message.sharedPaths = value;
+                        else
+                            delete message.sharedPaths;
                         continue;
                     }
                 }

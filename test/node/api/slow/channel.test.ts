@@ -155,6 +155,25 @@ describe('the WebSocket channel', () => {
   })
 })
 
+it.each([
+  ['a path with each receipt to a client of 0.10.0', false],
+  ['paths only at the ends of a run to a client that asks for that', true],
+])('a replica sends %s', async (_, takesSharedPaths) => {
+  const socket = await open()
+  const encoded = await Promise.all(Array.from({ length: 50 }, () => client.encode('logbook', 'append', entry('run'))))
+  const blocks = []
+  socket.on('message', (data: Buffer) => blocks.push(...decodeChannelAnswer(nativeSuite.sha256, data).blocks))
+  const submissions = encoded.map(({ bytes }, ref) => ({ ref, transaction: bytes }))
+  socket.send(encodeChannelRequest(submissions, takesSharedPaths))
+  await until(() => blocks.flatMap(({ receipts }) => receipts).length === 50, 'all receipts')
+  socket.close()
+  for (const { receipts } of blocks) {
+    const withoutPath = receipts.slice(1, -1).filter(({ path }) => path.length === 0)
+    expect(withoutPath).toEqual(takesSharedPaths ? receipts.slice(1, -1) : [])
+  }
+  expect(Math.max(...blocks.map(({ receipts }) => receipts.length))).toBeGreaterThan(2)
+})
+
 describe('a channel client', () => {
   it.each<[string, string, (block: ChannelBlock) => Partial<ChannelBlock>]>([
     ['final', 'nothing', () => ({})],
