@@ -60,11 +60,12 @@ export const BASELINE_MS = 1_000
 export const COMPARISON_MS = 1_600
 /** Time for which the load must stay light before a lane stops spreading or compressing, in ms. */
 export const LIGHT_LOAD_MS = 10_000
-/**
- * Age at which a line is measured again, because it may have become faster, in ms. While spreading, it is multiplied by
- * the gain, because whole batches are that much slower meanwhile.
- */
+/** Time after its line was last full at which a lane stops compressing, because it may have become faster, in ms. */
 export const LINE_VALID_MS = 300_000
+/** Time after which a lane that spreads under pressure measures whole batches again, for the same reason, in ms. */
+export const BASELINE_VALID_MS = 50_000
+/** A wait for a delivery is a stall if it lasts this long in addition to two round trips, in ms. */
+export const STALL_MS = 400
 /** Time after its own transactions last waited during which a replica does not offer to forward pieces, in ms. */
 export const BUSY_LANE_MS = 3_000
 /**
@@ -84,10 +85,27 @@ export const FORWARDING_WAIT_MS_MAX = 1_000
 export const SPREADING_MS_MAX = 400
 /** Interval at which an author checks for that, in ms. */
 export const SPREADING_CHECK_MS = 100
-/** Pause after spreading has failed, in ms. It doubles with each further failure, up to `SPREADING_PAUSE_MS_MAX`. */
-export const SPREADING_PAUSE_MS = 60_000
-/** Longest pause after spreading has failed, in ms. */
-export const SPREADING_PAUSE_MS_MAX = 32 * SPREADING_PAUSE_MS
+/**
+ * Pause after spreading has failed, in ms. It is short, because the cause may have been a stall. It doubles with each
+ * further failure, up to `SPREADING_PAUSE_MS_MAX`.
+ */
+export const SPREADING_PAUSE_MS = 10_000
+/** Pause in forwarding for an author whose pieces do not become final, in ms. It doubles too. */
+export const REFUSAL_PAUSE_MS = 60_000
+/** Longest of these pauses, in ms. */
+export const SPREADING_PAUSE_MS_MAX = 32 * REFUSAL_PAUSE_MS
+/**
+ * Time for which a piece may wait because earlier ones fill the window.
+ * @bound ms. Beyond the limit: The line is slower than the author, so the replica pauses its forwarding.
+ */
+export const FORWARDING_LAG_MS_MAX = 300
+/** That pause begins at `SPREADING_PAUSE_MS`, and doubles up to this, in ms. The line may become faster at any time. */
+export const FORWARDING_PAUSE_MS_MAX = 40_000
+/**
+ * How much longer than a quorum a member may need to receive spread batches.
+ * @bound ms. Beyond the limit: The author slows down to the rate of whole batches.
+ */
+export const RECEIVER_LAG_MS_MAX = 30
 /** Queueing delay from which a line's queue counts as standing, in ms. */
 export const QUEUED_MS_MIN = TARGET_DELAY_MS / 3
 /** A lane that carries more than this many uncompressed bytes per ms is limited by CPU time as much as by its line. */

@@ -1,3 +1,4 @@
+import type { ReplicaId } from '../../protocol/types/index.ts'
 import type { Strategy } from '../adversary/strategies.ts'
 import type { Figures } from './figures.ts'
 import type { Settings } from './settings.ts'
@@ -32,6 +33,27 @@ const alone = (tps: number, settings: Partial<Settings>): Scenario => ({
   atLeast: { tps },
   atMost: STEADY,
 })
+
+/**
+ * Replica 0 uploads, and one other member has a few small calls. With compression alone, they would take about 100 ms.
+ * The upload must get about as much as whole batches would carry.
+ */
+const beside = (at: ReplicaId, settings: Partial<Settings>, uploadShareOfUplink = 1.2): Scenario => ({
+  settings: {
+    uplinkMbit: 4,
+    bulk: 40,
+    rate: 4,
+    payloadBytes: 300,
+    at: [at],
+    warmUpSeconds: 0,
+    seconds: 20,
+    ...settings,
+  },
+  atLeast: { uploadShareOfUplink },
+  atMost: { leaderChanges: 0, p50Ms: 250 },
+})
+
+const NARROW = { slowUplinkMbit: 1, slowDownlinkMbit: 3 } as const
 
 /** Settings for seven replicas, with half of the load that the uplinks of the five correct ones can carry. */
 export const HALF_LOAD_OF_SEVEN = { replicas: 7, uplinkMbit: 10, rate: 120, payloadBytes: 4_000 } as const
@@ -74,6 +96,10 @@ export const WIDE_AREA_SCENARIOS = {
     atLeast: { uploadShareOfUplink: 4 },
     atMost: { ...STEADY, p50Ms: 250 },
   },
+  'slow-uplink': beside(3, { slow: [3], slowUplinkMbit: 0.6 }, 2),
+  'slow-downlink': beside(3, { slow: [3], ...NARROW }),
+  'slow-leader': beside(2, { slow: [1], ...NARROW }),
+  'slow-beside-liar': beside(2, { uplinkMbit: 2, attack: 'false-pieces', slow: [3], slowUplinkMbit: 0.5 }, 0.9),
   'far-apart': {
     settings: {
       sites: 'world',

@@ -46,6 +46,22 @@ describe('L11: an author that spreads', () => {
     expect([status(0).uplink.mode, status(0).regency]).toEqual(['compressed', 1])
   })
 
+  it.each([
+    ['a stall of its line', ({ line }) => Object.assign(line, { isLost: (from, to) => from === 0 || to === 0 })],
+    ['a leader change', ({ line }) => Object.assign(line, { isLost: (from, to) => from === 1 || to === 1 })],
+  ])('spreads again within 20 s of %s', async (_, disturb) => {
+    const net = await spreading()
+    disturb(net)
+    await net.run(3_000)
+    net.line.isLost = () => false
+    await net.run(15_000)
+    const finals = () => net.load.calls.filter(({ state }) => state === 'final').length
+    const before = finals()
+    await net.run(2_000)
+    // Whole batches would carry 27 per second.
+    expect([net.status(0).uplink.mode, finals() - before > 2 * 35]).toEqual(['spread', true])
+  })
+
   it('pays for the signatures of its batches, and its forwarders do not', async () => {
     const { run } = await spreading()
     const charges = vi.spyOn(PeerBudgets.prototype, 'chargeFrame')

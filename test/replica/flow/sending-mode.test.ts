@@ -40,7 +40,7 @@ describe('L9 and L11: a lane', () => {
     ['keeps spreading a load that fills its line', 900, ['0.5 compressed', '1.5 spread']],
     ['keeps spreading a load that needs it only just', 205, ['0.5 compressed', '1.5 spread']],
   ])('%s', (_, demand, changes) => {
-    expect(new Lane().offer(demand, 280)).toEqual(changes)
+    expect(new Lane().offer(demand, demand > 800 ? 50 : 280)).toEqual(changes)
   })
 
   it('tries spreading if transactions wait now and then on a busy line, but not on one that is mostly idle', () => {
@@ -77,17 +77,35 @@ describe('L9 and L11: a lane', () => {
   it.each([120, 210])('gives up spreading that carries %i instead of 200, and tries ever more rarely', (spread) => {
     const lane = new Lane()
     lane.rates.spread = spread
-    expect(lane.offer(900, 400).slice(1)).toEqual([
-      ...['1.5 spread', '4 compressed', '64 spread', '66.5 compressed', '186.5 spread', '189 compressed'],
-    ])
+    const trials = lane.offer(900, 400).slice(1)
+    expect(trials.slice(0, 4)).toEqual(['1.5 spread', '4 compressed', '14 spread', '16.5 compressed'])
+    expect(trials.filter((it) => it.endsWith('spread')).map(Number.parseFloat)).toEqual([1.5, 14, 36.5, 79, 161.5, 324])
   })
 
-  it('measures its line again, later the more it gains', () => {
+  it('tries again at once if its line becomes slower', () => {
     const lane = new Lane()
-    lane.offer(900, 10)
+    lane.rates.spread = 210
+    lane.offer(900, 200)
+    lane.rates.compressed = 100
+    expect(lane.offer(900, 20)).toEqual(['201 spread'])
+  })
+
+  it('notices within a minute that its line has become faster', () => {
+    const lane = new Lane()
+    lane.offer(900, 2)
     lane.rates.compressed = 1_000
-    expect(lane.offer(2_000, 1_200).map((it) => it.split(' ')[1])).toEqual(['compressed', 'spread', 'compressed'])
+    expect(lane.offer(2_000, 60)).toEqual(['51.5 compressed', '52.5 spread', '55 compressed'])
     expect(lane.choice.reason).toBe('it is not faster')
+  })
+
+  it('begins again with a short pause once spreading has worked for a while', () => {
+    const lane = new Lane()
+    lane.rates.spread = 210
+    lane.offer(900, 70)
+    lane.rates.spread = 800
+    expect(lane.offer(900, 30)).toEqual(['79 spread'])
+    lane.choice.fail('too few pieces arrive', lane.nowMs)
+    expect(lane.offer(900, 20)).toEqual(['110 spread'])
   })
 
   it('does not flap with a member that keeps withdrawing its support', () => {
@@ -96,7 +114,10 @@ describe('L9 and L11: a lane', () => {
       lane.support = i % 2 === 0 ? 'beginning' : 'none'
       return lane.offer(900, 2)
     })
-    expect(changes.flat()).toEqual(['0.5 compressed', '1.5 spread', '2.5 compressed', '64.5 spread', '66.5 compressed'])
+    expect(changes.flat()).toEqual([
+      ...['0.5 compressed', '1.5 spread', '2.5 compressed', '12.5 spread', '14.5 compressed'],
+      ...['36.5 spread', '38.5 compressed', '80.5 spread', '82.5 compressed'],
+    ])
   })
 
   it('does not try spreading while its peers are busy', () => {
@@ -115,6 +136,18 @@ describe('L9: a line counts as full', () => {
     const periods = [0, ...delays].map((queuedMs, i) => meter.note(arrived, { queuedMs }, isWaiting, 100 * i))
     expect(periods.filter(Boolean)).toEqual([{ ms: 400, rawBytes: 4_000, packedBytes: 2_000, isWaiting, isFull }])
   })
+})
+
+it.each([
+  ['transactions have waited for much longer than a round trip', true, 700, true],
+  ['they have waited for little more', true, 500, false],
+  ['the lane was idle', false, 700, false],
+])('L11: a delivery ends a stall only after a long wait: %s', (_, isWaiting, atMs, endsStall) => {
+  const meter = new RateMeter()
+  const arrived = [{ sentMs: -100 }]
+  meter.note(arrived, undefined, true, 0)
+  meter.note([], undefined, isWaiting, atMs - 50)
+  expect(meter.endsStall(arrived, atMs)).toBe(endsStall)
 })
 
 describe('L11: the members allow spreading', () => {

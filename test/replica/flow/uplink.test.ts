@@ -58,7 +58,7 @@ class Line {
         measures: { isSaturated: () => this.saturated.includes(0) },
         peers: { isHeard: () => true, recent: () => ({}) },
       },
-      cores: { core: { withholdsFrom: (peer) => this.catchingUp.has(peer) } },
+      cores: { core: { withholdsFrom: (peer) => this.catchingUp.has(peer), requestedRegency: () => 1 } },
       counters: { add: (name, count = 1) => this.counts.set(name, (this.counts.get(name) ?? 0) + count) },
       logger: { warn: (_, text) => this.warnings.push(text), info: (fields) => this.notices.push(fields) },
       transport: { send: (to, _, bytes) => this.isOpen && this.#send(to, bytes) },
@@ -325,13 +325,24 @@ describe('L9: a full line', () => {
 })
 
 describe("L11: another author's pieces", () => {
-  it('fill an idle line without a long queue, however many arrive', () => {
+  it('fill an idle line without a long queue', () => {
     const line = new Line()
-    line.saturate(3_000, { sends: false, pieceBytes: 20_000 })
-    const { share, queueMs } = line.saturate(11_000, { sends: false, pieceBytes: 20_000 })
+    line.saturate(3_000, { sends: false, pieceBytes: 5_900 })
+    const { share, queueMs } = line.saturate(11_000, { sends: false, pieceBytes: 5_900 })
     expect([share > 0.9, queueMs < 250], `${share} ${queueMs}`).toEqual([true, true])
     expect([...line.kinds].sort()).toEqual(['1 mark', '2 piece', '3 piece'])
-    expect(line.counts.get('spreading.pieces-dropped')).toBeGreaterThan(0)
+    expect([line.counts.get('spreading.pieces-dropped'), line.uplink.forwards]).toEqual([undefined, true])
+  })
+
+  it('are not forwarded by a line that cannot keep up, which says so, and tries again ever more rarely', () => {
+    const line = new Line()
+    const busySeconds = Array.from({ length: 120 }, (_, second) => {
+      const { share, queueMs } = line.saturate(1_000, { sends: false, pieceBytes: 20_000 })
+      expect(queueMs).toBeLessThan(250)
+      return share > 0.1 ? [second] : []
+    })
+    expect(busySeconds.flat()).toEqual([0, 10, 31, 71, 72, 112])
+    expect([line.counts.get('spreading.pieces-dropped') > 0, line.uplink.forwards]).toEqual([true, false])
   })
 
   it("take nothing from the replica's own transactions", () => {

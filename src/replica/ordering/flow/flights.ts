@@ -44,6 +44,7 @@ export class Flights {
   #sequence = 0
   /** The last transmission before the window was restarted. Those up to it say nothing about the new route. */
   #restartedAfter = 0
+  #quorumQueuedMs = 0
 
   constructor(modules: FlightsModules) {
     this.#modules = modules
@@ -62,6 +63,11 @@ export class Flights {
   /** Whether every quorum includes a peer that is short of CPU time, which liars alone cannot bring about. */
   get arePeersSaturated(): boolean {
     return this.#links().filter(({ isSaturated }) => !isSaturated).length < this.#needed()
+  }
+
+  /** Whether a member's acknowledgements show that its line cannot receive spread batches at this rate (rule L11). */
+  isMemberLagging(nowMs: number): boolean {
+    return this.#links().some(({ isLagging, measuredMs }) => isLagging && nowMs - measuredMs < DELAY_VALID_MS)
   }
 
   /** The oldest batch that was spread and has not arrived. */
@@ -94,7 +100,7 @@ export class Flights {
   acknowledged(from: ReplicaId, sequence: number, receivedMs: number): boolean {
     const link = this.linkTo(from)
     if (sequence <= link.acknowledged || sequence > this.#sequence) return false
-    link.acknowledge(sequence, receivedMs, this.#modules.clock.monotonicMs())
+    link.acknowledge(sequence, receivedMs, this.#modules.clock.monotonicMs(), this.#quorumQueuedMs)
     if (sequence < (this.#flights[0]?.sequence ?? Number.POSITIVE_INFINITY)) return true
     const links = this.#links()
     const delivered = sortNumbers(links.map(({ acknowledged }) => acknowledged))[links.length - this.#needed()] ?? 0
@@ -121,6 +127,7 @@ export class Flights {
             roundTripMs,
             queuedMs: Math.min(queuedMs, roundTripMs),
           }
+    this.#quorumQueuedMs = queuedMs ?? 0
     if (delivery !== undefined) this.window.update(delivery, nowMs)
     this.#modules.onLanded(arrived, delivery)
   }
@@ -137,6 +144,7 @@ export class Flights {
   restart(windowBytes?: number): void {
     this.#restartedAfter = this.#sequence
     this.window.restart(windowBytes)
+    for (const link of this.#links()) link.isLagging = false
   }
 
   /** Ages the window, and gives up on pieces whose acknowledgements were lost. Called periodically. */

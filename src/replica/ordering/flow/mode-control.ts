@@ -1,5 +1,6 @@
-import type { Batch } from '../../../protocol/types/index.ts'
+import type { Batch, Regency } from '../../../protocol/types/index.ts'
 import type { SendingMode } from '../../common/status-types.ts'
+import type { CurrentCore } from '../current-core.ts'
 import type { Dependencies } from '../dependencies.ts'
 import { SPREADING_CHECK_MS, SPREADING_MS_MAX } from '../timing.ts'
 import type { Flight, Flights } from './flights.ts'
@@ -10,6 +11,7 @@ import { supportOf } from './spreading/support.ts'
 import type { UplinkWatch } from './uplink-watch.ts'
 
 export interface ModeControlModules extends Pick<Dependencies, 'clock' | 'context' | 'peering'> {
+  readonly cores: Pick<CurrentCore, 'core'>
   readonly flights: Flights
   readonly watch: UplinkWatch
   /** Receives the batches whose pieces did not arrive, in order. */
@@ -23,6 +25,7 @@ export class ModeControl {
   readonly #meter = new RateMeter()
   /** The window and the round trip with whole batches, from before the lane began to spread. */
   #beforeSpreading = { windowBytes: 0, roundTripMs: 0 }
+  #regency: Regency | undefined
   #cancelCheck: (() => void) | undefined
 
   constructor(modules: ModeControlModules) {
@@ -34,6 +37,7 @@ export class ModeControl {
     const { clock, flights, peering, watch } = this.#modules
     const nowMs = clock.monotonicMs()
     const before = this.choice.mode
+    this.#discardIfDisturbed(arrived, nowMs)
     // Compressing would only take more of the CPU time that is short. Once it has begun, the measured rates decide.
     const isCpuBound = isWaiting && before === 'whole' && (peering.measures.isSaturated() || flights.arePeersSaturated)
     const period = this.#meter.note(arrived, isCpuBound ? undefined : delivery, isWaiting, nowMs)
@@ -63,6 +67,16 @@ export class ModeControl {
 
   stop(): void {
     this.#cancelCheck?.()
+  }
+
+  /** A period with a stall or a leader change says nothing about the line. */
+  #discardIfDisturbed(arrived: readonly Flight[], nowMs: number): void {
+    const regency = this.#modules.cores.core.requestedRegency()
+    const isDisturbed = regency !== (this.#regency ?? regency) || this.#meter.endsStall(arrived, nowMs)
+    this.#regency = regency
+    if (!isDisturbed) return
+    this.#meter.restart()
+    this.choice.discardRecent()
   }
 
   #onChange(before: SendingMode, roundTripMs: number): void {

@@ -1,5 +1,5 @@
 import { evictOldest } from '../../../base/evict-oldest.ts'
-import { FORWARDING_WAIT_MS_MAX, IN_TRANSIT_MS_MAX } from '../timing.ts'
+import { FORWARDING_WAIT_MS_MAX, IN_TRANSIT_MS_MAX, RECEIVER_LAG_MS_MAX } from '../timing.ts'
 
 /** Maximum number of unacknowledged batches tracked per peer. */
 const IN_TRANSIT_MAX = 256
@@ -31,6 +31,8 @@ export class PeerLink {
    */
   queuedMs = 0
   measuredMs = Number.NEGATIVE_INFINITY
+  /** Whether the peer has received the last spread batch much later than a quorum. */
+  isLagging = false
   /**
    * The base delay of each route: the lowest one-way delay since its last probe, in ms. It includes the offset between
    * this replica's clock and the peer's.
@@ -50,8 +52,11 @@ export class PeerLink {
     return transmission !== undefined && nowMs - transmission.sentMs < IN_TRANSIT_MS_MAX
   }
 
-  /** @param receivedMs the batch's arrival time, on the peer's monotonic clock */
-  acknowledge(sequence: number, receivedMs: number, nowMs: number): void {
+  /**
+   * @param receivedMs the batch's arrival time, on the peer's monotonic clock
+   * @param quorumQueuedMs the latest queueing delay to a quorum
+   */
+  acknowledge(sequence: number, receivedMs: number, nowMs: number, quorumQueuedMs = 0): void {
     this.acknowledged = sequence
     for (const [batch, transmission] of this.#inTransit) {
       if (transmission.sequence > sequence) return
@@ -59,9 +64,11 @@ export class PeerLink {
       if (transmission.sequence < sequence) continue
       const delayMs = receivedMs - transmission.sentMs
       const route = transmission.isSpread ? 'spread' : 'direct'
-      this.#baseMs[route] = transmission.isProbe ? delayMs : Math.min(this.#baseMs[route], delayMs)
+      // A probe waits only until a quorum has everything, so it may meet a queue at this peer.
+      this.#baseMs[route] = transmission.isProbe && !this.isLagging ? delayMs : Math.min(this.#baseMs[route], delayMs)
       this.queuedMs = delayMs - this.#baseMs[route]
       this.measuredMs = nowMs
+      this.isLagging = transmission.isSpread && this.queuedMs > quorumQueuedMs + RECEIVER_LAG_MS_MAX
     }
   }
 

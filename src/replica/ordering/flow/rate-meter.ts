@@ -1,4 +1,4 @@
-import { QUEUED_MS_MIN, RATE_PERIOD_MS } from '../timing.ts'
+import { QUEUED_MS_MIN, RATE_PERIOD_MS, STALL_MS } from '../timing.ts'
 import type { Flight } from './flights.ts'
 import type { Delivery } from './send-window.ts'
 
@@ -26,6 +26,14 @@ const NOTHING = { rawBytes: 0, packedBytes: 0, waitedBytes: 0, queuedBytes: 0 }
 export class RateMeter {
   #sinceMs = Number.NEGATIVE_INFINITY
   #sums = { ...NOTHING }
+  /** When the lane last delivered or was idle, and the round trip of the last delivery. */
+  #progressMs = Number.POSITIVE_INFINITY
+  #roundTripMs = Number.POSITIVE_INFINITY
+
+  /** Returns whether these flights end a stall, in which transactions waited and nothing arrived. Call it before `note`. */
+  endsStall(arrived: readonly Flight[], nowMs: number): boolean {
+    return arrived.length > 0 && nowMs - this.#progressMs > STALL_MS + 2 * this.#roundTripMs
+  }
 
   /**
    * Returns the period that ends with these flights, if one does. Without flights, it only ends an idle period.
@@ -37,6 +45,9 @@ export class RateMeter {
     isWaiting: boolean,
     nowMs: number,
   ): Period | undefined {
+    if (arrived.length > 0 || !isWaiting) this.#progressMs = nowMs
+    const newest = arrived.at(-1)
+    if (newest !== undefined) this.#roundTripMs = nowMs - newest.sentMs
     const sums = this.#sums
     for (const { own } of arrived) {
       if (own === undefined) continue

@@ -3,6 +3,7 @@ import { nextBackoff } from '../../../base/backoff.ts'
 import type { SendingMode } from '../../common/status-types.ts'
 import {
   BASELINE_MS,
+  BASELINE_VALID_MS,
   BUSY_LANE_MS,
   COMPARISON_MS,
   COMPRESSED_BYTES_PER_MS_MAX,
@@ -15,6 +16,8 @@ import type { Period } from './rate-meter.ts'
 
 /** While transactions wait, spreading must carry this many times as much as whole batches did. */
 const GAIN_MIN = 1.1
+/** A line that has slowed to this share of its rate since spreading failed is worth another try at once. */
+const SLOWED_SHARE = 0.7
 /** A load is light if the cheaper mode would need less than this share of the line. */
 const LIGHT_SHARE = 0.7
 
@@ -31,7 +34,8 @@ const rateOf = (periods: readonly Period[]): number => sumOf(periods, 'packedByt
  *
  * Invariants:
  * - Modes change one step at a time, in the order `whole`, `compressed`, `spread`.
- * - Spreading that ended for any reason but a light load or an old measurement is not tried again before a pause.
+ * - Spreading that ended for any reason but a light load or an old measurement is not tried again before a pause,
+ *   unless the line becomes slower.
  */
 export class ModeChoice {
   mode: SendingMode = 'whole'
@@ -50,6 +54,8 @@ export class ModeChoice {
   #spreadSinceMs = 0
   #rampMs = 0
   #retryMs = 0
+  /** The line's rate when spreading last failed. */
+  #failedAtRate = 0
   #pauseMs = SPREADING_PAUSE_MS
 
   get lineRate(): number {
@@ -67,7 +73,8 @@ export class ModeChoice {
     if (this.mode === 'spread') this.#judgeSpreading(period, support, nowMs)
     else this.#judgeLine(period, nowMs)
     const isNeeded = this.mode === 'compressed' && this.#gainUnderPressure(BASELINE_MS) >= LIGHT_SHARE
-    if (!isNeeded || support !== 'beginning' || nowMs < this.#retryMs) return
+    const isPaused = nowMs < this.#retryMs && this.#lineRate > SLOWED_SHARE * this.#failedAtRate
+    if (!isNeeded || support !== 'beginning' || isPaused) return
     this.#spreadSinceMs = nowMs
     // The windows of the author and its forwarders need a few round trips to open.
     this.#rampMs = 3 * roundTripMs
@@ -76,10 +83,14 @@ export class ModeChoice {
 
   /** Ends spreading, and keeps it from being tried again soon. */
   fail(reason: string, nowMs: number): void {
-    if (nowMs - this.#spreadSinceMs >= LINE_VALID_MS) this.#pauseMs = SPREADING_PAUSE_MS
+    this.#failedAtRate = this.#lineRate
     this.#retryMs = nowMs + this.#pauseMs
     this.#pauseMs = nextBackoff(this.#pauseMs, SPREADING_PAUSE_MS_MAX)
     this.#endSpreading(reason, nowMs)
+  }
+
+  discardRecent(): void {
+    this.#recent = []
   }
 
   #judgeLine(period: Period, nowMs: number): void {
@@ -105,11 +116,13 @@ export class ModeChoice {
     if (period.isWaiting || rateOf([period]) >= LIGHT_SHARE * this.#lineRate) this.#neededMs = nowMs
     if (sumOf(this.#recent, 'ms') >= COMPARISON_MS && rateOf(this.#recent) >= GAIN_MIN * this.#lineRate)
       this.isOnTrial = false
+    if (!this.isOnTrial && nowMs - this.#spreadSinceMs >= SPREADING_PAUSE_MS) this.#pauseMs = SPREADING_PAUSE_MS
     const gain = this.#gainUnderPressure(COMPARISON_MS)
     if (support === 'none') this.fail('too few members take part', nowMs)
     else if (gain < GAIN_MIN) this.fail('it is not faster', nowMs)
     else if (nowMs - this.#neededMs >= LIGHT_LOAD_MS) this.#endSpreading('the load is light', nowMs)
-    else if (nowMs - this.#measuredMs >= gain * LINE_VALID_MS) this.#endSpreading('the line is measured again', nowMs)
+    else if (gain >= GAIN_MIN && nowMs - this.#spreadSinceMs >= BASELINE_VALID_MS)
+      this.#endSpreading('the line is measured again', nowMs)
   }
 
   /**

@@ -7,6 +7,8 @@ it.each<[ScenarioName, Partial<Settings>]>([
   ['full-4', { clients: 600, warmUpSeconds: 2, seconds: 3 }],
   ['two-upload', { bulk: 250, warmUpSeconds: 0, seconds: 5 }],
   ['one-sender', { clients: 100, warmUpSeconds: 3, seconds: 1 }],
+  ['slow-uplink', { seconds: 10 }],
+  ['slow-downlink', { seconds: 10 }],
   ['broken-link', { rate: 5, warmUpSeconds: 3, seconds: 3 }],
   ['nine-dead', { replicas: 10, dead: 3, seconds: 6 }],
 ])('the wide-area scenario %s meets its targets in a smaller run: %j', async (name, smaller) => {

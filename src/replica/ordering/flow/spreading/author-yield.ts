@@ -1,7 +1,7 @@
 import { nextBackoff } from '../../../../base/backoff.ts'
 import type { Piece } from '../../../../protocol/codec/packed-frames.ts'
 import type { Batch, Digest, ReplicaId } from '../../../../protocol/types/index.ts'
-import { SPREADING_PAUSE_MS, SPREADING_PAUSE_MS_MAX, YIELD_PERIOD_MS } from '../../timing.ts'
+import { REFUSAL_PAUSE_MS, SPREADING_PAUSE_MS_MAX, YIELD_PERIOD_MS } from '../../timing.ts'
 
 /** A period also lasts this many blocks, so that a correct author's batches are final in the next. */
 const PERIOD_BLOCKS = 8
@@ -33,7 +33,7 @@ export class AuthorYield {
       spread: [0, 0],
       final: [0, 0],
       pausedUntilMs: 0,
-      pauseMs: SPREADING_PAUSE_MS,
+      pauseMs: REFUSAL_PAUSE_MS,
     }))
     if (nowMs < account.pausedUntilMs) return false
     account.spread[1] += length + OVERHEAD_BYTES
@@ -59,7 +59,7 @@ function endPeriod(account: Account, nowMs: number): void {
   const { spread, final } = account
   const isWasted = final[0] + final[1] < YIELD_MIN * spread[0]
   if (isWasted) {
-    if (nowMs - account.pausedUntilMs >= SPREADING_PAUSE_MS_MAX) account.pauseMs = SPREADING_PAUSE_MS
+    if (nowMs - account.pausedUntilMs >= SPREADING_PAUSE_MS_MAX) account.pauseMs = REFUSAL_PAUSE_MS
     account.pausedUntilMs = nowMs + account.pauseMs
     account.pauseMs = nextBackoff(account.pauseMs, SPREADING_PAUSE_MS_MAX)
   }

@@ -1,3 +1,4 @@
+import { nextBackoff } from '../../../../base/backoff.ts'
 import { HASH_LENGTH } from '../../../../base/crypto/hash-parts.ts'
 import { TokenBucket } from '../../../../base/token-bucket.ts'
 import { KIB, MIB } from '../../../../base/units.ts'
@@ -6,7 +7,15 @@ import type { ReplicaId } from '../../../../protocol/types/index.ts'
 import { sendFrame } from '../../../common/send-frame.ts'
 import { hashingMs, transportMs } from '../../../peering/index.ts'
 import type { Dependencies } from '../../dependencies.ts'
-import { FORWARDING_WAIT_MS_MAX, PIECE_DECODING_MS, RECEIVER_MS_PER_SECOND, SPREADING_DELAY_MS } from '../../timing.ts'
+import {
+  FORWARDING_LAG_MS_MAX,
+  FORWARDING_PAUSE_MS_MAX,
+  FORWARDING_WAIT_MS_MAX,
+  PIECE_DECODING_MS,
+  RECEIVER_MS_PER_SECOND,
+  SPREADING_DELAY_MS,
+  SPREADING_PAUSE_MS,
+} from '../../timing.ts'
 import type { Flights } from '../flights.ts'
 
 /**
@@ -37,7 +46,8 @@ const wireBytes = ({ data, path }: Piece): number => data.length + HASH_LENGTH *
 
 /**
  * Forwards other authors' pieces within the send window (rule L11), so that votes queue behind them for less time than
- * behind this replica's own batches.
+ * behind this replica's own batches. A line that cannot keep up with the pieces forwards none for a while. They would
+ * arrive too late to help, and each would delay this replica's own calls and votes.
  *
  * Invariant: `#queue` is in order of arrival, and `#queuedBytes` is the sum of its sizes.
  */
@@ -47,10 +57,18 @@ export class Forwarding {
   #queuedBytes = 0
   readonly #budget: TokenBucket
   #isBlocked = false
+  /** When pieces last waited for another reason than the pieces before them. */
+  #heldMs = 0
+  #pausedUntilMs = Number.NEGATIVE_INFINITY
+  #pauseMs = SPREADING_PAUSE_MS
 
   constructor(modules: ForwardingModules) {
     this.#modules = modules
     this.#budget = new TokenBucket(RECEIVER_MS_PER_SECOND, RECEIVER_MS_PER_SECOND, modules.clock.monotonicMs())
+  }
+
+  get isPaused(): boolean {
+    return this.#modules.clock.monotonicMs() < this.#pausedUntilMs
   }
 
   add(piece: Piece): void {
@@ -68,8 +86,11 @@ export class Forwarding {
       const bytes = wireBytes(piece) * (view.replicas.length - 2)
       const isUseless = nowMs - atMs > FORWARDING_WAIT_MS_MAX || piece.view !== view.id
       const isTooLarge = this.#queuedBytes > QUEUED_BYTES_MAX || bytes > PIECE_WINDOWS_MAX * flights.window.bytes
-      if (isUseless || isTooLarge) onDropped()
-      else if (isLaneWaiting || !this.#hasRoom(bytes, nowMs)) return
+      const isHeld = isLaneWaiting || this.#budget.left(nowMs) < 0
+      if (isHeld) this.#heldMs = nowMs
+      if (nowMs - Math.max(atMs, this.#heldMs) > FORWARDING_LAG_MS_MAX && !this.isPaused) this.#pause(nowMs)
+      if (isUseless || isTooLarge || this.isPaused) onDropped()
+      else if (isHeld || !this.#hasRoom(bytes, nowMs)) return
       else this.#send(piece, bytes, nowMs)
       this.#queue.shift()
       this.#queuedBytes -= sizeOf(piece)
@@ -77,9 +98,14 @@ export class Forwarding {
     this.#isBlocked = false
   }
 
+  #pause(nowMs: number): void {
+    if (nowMs - this.#pausedUntilMs >= FORWARDING_PAUSE_MS_MAX) this.#pauseMs = SPREADING_PAUSE_MS
+    this.#pausedUntilMs = nowMs + this.#pauseMs
+    this.#pauseMs = nextBackoff(this.#pauseMs, FORWARDING_PAUSE_MS_MAX)
+  }
+
   #hasRoom(bytes: number, nowMs: number): boolean {
     const { flights } = this.#modules
-    if (this.#budget.left(nowMs) < 0) return false
     if (flights.isDrained) return true
     const isDraining = this.#isBlocked && flights.window.isProbeDue(nowMs)
     if (!isDraining && flights.bytes + bytes / 2 <= flights.window.bytesFor(SPREADING_DELAY_MS)) return true
