@@ -2,6 +2,8 @@ import type { FinalityCertificate, Height } from '../protocol/types/index.ts'
 import { countServed } from './duty.ts'
 import { inReach, instanceAt, isNamed } from './instances.ts'
 import type { Effect, ExecutedHeight, Input } from './interface.ts'
+import type { PooledBatch } from './pool.ts'
+import { noteFinalBatches } from './propose.ts'
 import { noteTaken } from './standing.ts'
 import type { CoreState } from './state/index.ts'
 
@@ -53,18 +55,15 @@ function makeFinal(state: CoreState, blocks: readonly ExecutedHeight[]): void {
   state.heights.advance(blocks, state.time.nowMs)
   state.watch.noteFinal(blocks.length)
   state.proposer.skipTo(state.heights.executedFinal + 1)
-  for (const block of blocks) {
-    countServed(state, block)
-    noteLatency(state, block)
-  }
+  for (const block of blocks) countServed(state, block)
+  noteFinalBatches(
+    state,
+    blocks.flatMap((block) => batchesOf(state, block)),
+  )
 }
 
-/** Updates the average time from the arrival of a batch to its finality. */
-function noteLatency(state: CoreState, { height, digest }: ExecutedHeight): void {
-  for (const name of state.instances.get(height)?.values.get(digest)?.batches ?? []) {
-    const batch = state.pool.get(name)
-    if (batch !== undefined) state.proposer.noteLatency(state.time.nowMs - batch.receivedMs)
-  }
+function batchesOf(state: CoreState, { height, digest }: ExecutedHeight): readonly PooledBatch[] {
+  return (state.instances.get(height)?.values.get(digest)?.batches ?? []).flatMap((name) => state.pool.get(name) ?? [])
 }
 
 /** Records final blocks that came from a peer and were executed here. */

@@ -76,6 +76,7 @@ export function take(state: CoreState, input: Input, out: Effect[]): void {
       break
     case 'measured':
       state.peers.measure(input.roundTripMs, input.proposalMs, input.windowBytes)
+      if (input.isSaturated === true) state.proposer.gathering.noteSaturated(state.time.nowMs)
       break
     case 'awaited':
       state.proposer.await(input.height)

@@ -119,6 +119,8 @@ export type Input =
       readonly roundTripMs: number
       readonly proposalMs: number
       readonly windowBytes?: number
+      /** Whether this replica is short of CPU time (rule N1b). */
+      readonly isSaturated?: boolean
     }
   /**
    * A contract change takes effect at this height, so an idle network should advance to it with empty blocks (rule V1).

@@ -52,19 +52,43 @@ export function propose(state: CoreState, out: Effect[], waited = false): void {
   }
 }
 
-/**
- * Returns whether enough work is pending to fill a proposal. Batches that cannot be proposed yet do not count, because
- * an author could otherwise use them to stop the leader from ever waiting for a fuller proposal.
- */
+/** Returns whether enough work is pending to fill a proposal. */
 function canFillProposal(state: CoreState): boolean {
-  const { options, pool, regency } = state
+  const { options, proposer, regency } = state
+  const waiting = pendingBatches(state).filter(({ proposedIn }) => proposedIn < regency.number)
+  if (waiting.length >= LIMITS.valueBatchesMax) return true
+  const transactions = sumOf(waiting, 'transactions')
+  if (!isWaitingForCallers(state)) return transactions >= options.proposalTransactions
+  const { transactionsMax, bytesMax, costMax } = options.bounds
+  const bytes = sumOf(waiting, 'bytes')
+  if (transactions >= transactionsMax || bytes >= bytesMax || sumOf(waiting, 'expectedCost') >= costMax) return true
+  return !isOpen(state) && proposer.gathering.haveCallersReturned(bytes)
+}
+
+/**
+ * Returns the batches that are not final. Those that cannot be proposed yet are left out, because an author could
+ * otherwise use them to stop the leader from ever waiting for a fuller proposal.
+ */
+function pendingBatches(state: CoreState): readonly PooledBatch[] {
+  const { pool } = state
   const untrusted = withoutStanding(state)
-  const waiting = pool
-    .lanes()
-    .flatMap((lane) => (untrusted.includes(lane) ? [] : pool.gapless(lane, headOf(state, lane))))
-    .filter(({ proposedIn }) => proposedIn < regency.number)
-  const transactions = waiting.reduce((sum, batch) => sum + batch.transactions, 0)
-  return transactions >= options.proposalTransactions || waiting.length >= LIMITS.valueBatchesMax
+  return pool.lanes().flatMap((lane) => (untrusted.includes(lane) ? [] : pool.gapless(lane, headOf(state, lane))))
+}
+
+const sumOf = (batches: readonly PooledBatch[], field: 'transactions' | 'bytes' | 'expectedCost'): number =>
+  batches.reduce((sum, batch) => sum + batch[field], 0)
+
+const isWaitingForCallers = (state: CoreState): boolean =>
+  isBusy(state) && state.proposer.gathering.isWaitingForCallers(state.time.nowMs)
+
+/** Updates what the leader's waits depend on: the time from a batch's arrival to its finality, and the load. */
+export function noteFinalBatches(state: CoreState, batches: readonly PooledBatch[]): void {
+  const { gathering } = state.proposer
+  const { nowMs } = state.time
+  for (const { receivedMs } of batches) state.proposer.noteLatency(nowMs - receivedMs)
+  if (leads(state) && isBusy(state) && gathering.isShortOfCpu(nowMs))
+    gathering.noteFinal(sumOf(batches, 'bytes'), sumOf(pendingBatches(state), 'bytes'), nowMs)
+  else gathering.interrupt()
 }
 
 /** Returns whether any lane has a next batch ready, beyond those already proposed. */
@@ -156,13 +180,15 @@ function proposeAfter(state: CoreState, afterMs: number, out: Effect[]): void {
  * Under load, the leader first waits up to `GATHER_MS_MAX` for the previous proposal to become final, because the
  * clients whose transactions it contains will then submit more. After that, it waits for a quarter of the current
  * latency, kept between `GATHER_MS_MIN` and `proposeAfterMs`. On congested links, votes compete with batches for
- * bandwidth, so while a proposal is open, the wait is at least the one-way queueing delay.
+ * bandwidth, so while a proposal is open, the wait is at least the one-way queueing delay. A leader that waits
+ * for those clients (rule N1b) uses all of `GATHER_MS_MAX`.
  */
 function gatherMs(state: CoreState): number {
   const { proposeAfterMs } = state.options.timings
   if (isOpen(state))
     return Math.max(isBusy(state) ? GATHER_MS_MAX : proposeAfterMs, Math.round(state.peers.queuedMs / 2))
   if (!isBusy(state)) return proposeAfterMs
+  if (isWaitingForCallers(state)) return GATHER_MS_MAX
   return Math.max(GATHER_MS_MIN, Math.min(Math.round(state.proposer.latencyMs / 4), proposeAfterMs))
 }
 
@@ -172,9 +198,7 @@ function proposeNext(state: CoreState, out: Effect[]): void {
   const height = state.proposer.nextFree
   const chosen = choose(state)
   for (const batch of chosen) batch.proposedIn = regency
-  const transactions = chosen.reduce((sum, batch) => sum + batch.transactions, 0)
-  const bytes = chosen.reduce((sum, batch) => sum + batch.bytes, 0)
-  const isLarge = transactions >= BUSY_TRANSACTIONS || bytes >= BUSY_BYTES
+  const isLarge = sumOf(chosen, 'transactions') >= BUSY_TRANSACTIONS || sumOf(chosen, 'bytes') >= BUSY_BYTES
   state.proposer.notePropose(isLarge, chosen.at(-1)?.lane, state.time.nowMs)
   const digests: Digest[] = chosen.map(({ digest }) => digest)
   const value = options.makeValue(state.time.wallMs, digests)

@@ -37,7 +37,10 @@ export interface Clock {
    * time.
    */
   busyMs?(): number
-  /** The total time for which the event loop has had nothing to do. If absent, it never counts as saturated. */
+  /**
+   * The total time for which the event loop has had nothing to do, less the time that it has waited for a core. If
+   * absent, it never counts as saturated.
+   */
   idleMs?(): number
   /** Calls back once after `afterMs`. The returned function cancels the timer. */
   after(afterMs: number, callback: () => void): () => void

@@ -1,5 +1,6 @@
 import { assert } from '../../base/assert.ts'
 import type { Height, ReplicaId } from '../../protocol/types/index.ts'
+import { Gathering } from './gathering.ts'
 
 /**
  * The leader's state for deciding when to propose, at which height, and which lane to serve first.
@@ -27,6 +28,7 @@ export class Proposer {
   readonly emptyUntil = new Map<ReplicaId, { readonly height: Height; readonly grantedMs: number }>()
   /** Height at which a scheduled contract change takes effect. The leader proposes empty blocks up to it. */
   awaited: Height = 0
+  readonly gathering = new Gathering()
 
   constructor(nextFree: Height) {
     this.nextFree = nextFree

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import os from 'node:os'
 import perfHooks from 'node:perf_hooks'
 import type { Clock } from '../../protocol/ports.ts'
@@ -33,13 +34,23 @@ function sleptMs(): number {
   return lastSleptMs
 }
 
+/** Returns how long this thread has waited for a core although it had work. Only Linux tells. */
+function waitedForCoreMs(): number {
+  try {
+    return Number(readFileSync('/proc/thread-self/schedstat', 'latin1').split(' ')[1]) / 1e6
+  } catch {
+    return 0
+  }
+}
+
 /** The clock and timers of the machine. */
 export const systemClock: Clock = {
   nowMs: () => Date.now(),
   monotonicMs: () => performance.now(),
   sleptMs,
   busyMs,
-  idleMs: () => perfHooks.performance.eventLoopUtilization().idle,
+  // The event loop counts as idle until it runs again, even if events have long been waiting.
+  idleMs: () => perfHooks.performance.eventLoopUtilization().idle - waitedForCoreMs(),
   after(afterMs, callback) {
     const timer = setTimeout(callback, afterMs)
     return () => clearTimeout(timer)

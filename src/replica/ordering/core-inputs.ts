@@ -20,12 +20,13 @@ export function feedBatch(parts: OrderingParts, batch: Verified<Batch>, from: Re
   if (batch.lane === context.self || peering.time.payTasks(batch, cost)) execution.chain.lookAhead(batch)
 }
 
-/** Tells the core how long a round trip and a full proposal take (rule L4). */
+/** Tells the core how long a round trip and a full proposal take (rule L4), and whether CPU time is short. */
 export function feedMeasurements({ context: { self, views }, peering, report, uplink }: OrderingParts): void {
   const { view, bounds } = views.current
   const { votes } = quorumOf(view.replicas.length)
   // Include the batch acknowledgement time, which reveals a congested link sooner than the median ping time does.
   const roundTripMs = Math.max(peering.measures.roundTripMs(views.othersThan(self), votes), uplink.roundTripMs)
   const proposalMs = peering.measures.proposalMs(bounds.transactionsMax)
-  report({ kind: 'input', input: { kind: 'measured', roundTripMs, proposalMs, windowBytes: uplink.windowBytes } })
+  const load = { windowBytes: uplink.windowBytes, isSaturated: peering.measures.isSaturated() }
+  report({ kind: 'input', input: { kind: 'measured', roundTripMs, proposalMs, ...load } })
 }
