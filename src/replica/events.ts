@@ -31,6 +31,8 @@ export type ReplicaEvent =
   /** This replica packed a new batch for its own lane. */
   | { readonly kind: 'batch-packed'; readonly batch: Batch }
   | { readonly kind: 'batch-verified'; readonly batch: Verified<Batch>; readonly from?: ReplicaId }
+  /** The lane may send again, although no acknowledgement has arrived. */
+  | { readonly kind: 'pacing-ended' }
   /** A block became final. Reported in order of height, before the block is written. */
   | { readonly kind: 'final'; readonly block: FinalBlock; readonly staged: StagedBlock }
   /**

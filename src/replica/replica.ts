@@ -320,6 +320,9 @@ export class Replica implements ReplicaInterface {
       case 'batch-verified':
         ordering.onBatch(event.batch, event.from)
         break
+      case 'pacing-ended':
+        intake.lane.resume()
+        break
       case 'final':
         this.#onFinal(event.block, event.staged)
         break

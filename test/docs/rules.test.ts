@@ -5,10 +5,10 @@ import { MUTANTS } from '../../src/sim/planted/mutants.ts'
 
 /** Keeps docs/internals/consensus.md, the code and the tests consistent: they refer to the rules of the protocol by their ids. */
 
-const ID = /\b([FHNDRVLPOT]\d{1,2}a?)\b/g
-const DEFINED = /^### ([FHNDRVLPOT]\d{1,2}a?)\. /gm
+const ID = /\b([FHNDRVLPOT]\d{1,2}[ab]?)\b/g
+const DEFINED = /^### ([FHNDRVLPOT]\d{1,2}[ab]?)\. /gm
 /** `rule N1`, `rules R1 and R2`, `rules N7, D1`. */
-const CITED = /\brules? ((?:[FHNDRVLPOT]\d{1,2}a?(?:, | and | to | or )?)+)/g
+const CITED = /\brules? ((?:[FHNDRVLPOT]\d{1,2}[ab]?(?:, | and | to | or )?)+)/g
 const TITLE = /\b(?:describe|it)(?:\.each)?\((?:[^'"`]*\)\()?\s*(['"`])(.*?)\1/gs
 
 const page = readFileSync('docs/internals/consensus.md', 'utf8')

@@ -1,7 +1,8 @@
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { Payloads } from '../../../src/base/payloads.ts'
 import { Random } from '../../../src/base/random.ts'
 import { decodeFrame } from '../../../src/protocol/codec/frame.ts'
+import { Flights } from '../../../src/replica/ordering/flow/flights.ts'
 import { PeerBudgets } from '../../../src/replica/peering/peer-budgets.ts'
 import { createWorld } from '../../../src/sim/wide-area/experiment.ts'
 import { Load } from '../../../src/sim/wide-area/load.ts'
@@ -60,6 +61,24 @@ describe('L11: an author that spreads', () => {
     await net.run(2_000)
     // Whole batches would carry 27 per second.
     expect([net.status(0).uplink.mode, finals() - before > 2 * 35]).toEqual(['spread', true])
+  })
+
+  it('gets the rate of whole batches although a member always claims to lag', async () => {
+    const { load, run } = await spreading()
+    const lagging = vi.spyOn(Flights.prototype, 'isMemberLagging').mockReturnValue(true)
+    onTestFinished(() => lagging.mockRestore())
+    const finals = () => load.calls.filter(({ state }) => state === 'final').length
+    const perSecond = []
+    for (let second = 0; second < 3; second++) {
+      const before = finals()
+      await run(1_000)
+      perSecond.push(finals() - before)
+    }
+    // Whole batches carry 27 per second, and spreading about 45.
+    expect(
+      perSecond.map((it) => it >= 22 && it <= 36),
+      `${perSecond}`,
+    ).toEqual([true, true, true])
   })
 
   it('pays for the signatures of its batches, and its forwarders do not', async () => {
