@@ -103,9 +103,14 @@ export const FORWARDING_LAG_MS_MAX = 300
 export const FORWARDING_PAUSE_MS_MAX = 40_000
 /**
  * How much longer than a quorum a member may need to receive spread batches.
- * @bound ms. Beyond the limit: The author slows down to the rate of whole batches.
+ * @bound ms. Beyond the limit: The author waits for that member.
  */
 export const RECEIVER_LAG_MS_MAX = 30
+/**
+ * Longest such wait before each batch.
+ * @bound ms. Beyond the limit: The batch is sent.
+ */
+export const PACING_MS_MAX = 300
 /** Queueing delay from which a line's queue counts as standing, in ms. */
 export const QUEUED_MS_MIN = TARGET_DELAY_MS / 3
 /** A lane that carries more than this many uncompressed bytes per ms is limited by CPU time as much as by its line. */

@@ -59,7 +59,7 @@ describe('L11: an author that spreads', () => {
     const finals = () => net.load.calls.filter(({ state }) => state === 'final').length
     const before = finals()
     await net.run(2_000)
-    // Whole batches would carry 27 per second.
+    // Whole batches would carry 22 per second.
     expect([net.status(0).uplink.mode, finals() - before > 2 * 35]).toEqual(['spread', true])
   })
 
@@ -68,15 +68,16 @@ describe('L11: an author that spreads', () => {
     const lagging = vi.spyOn(Flights.prototype, 'isMemberLagging').mockReturnValue(true)
     onTestFinished(() => lagging.mockRestore())
     const finals = () => load.calls.filter(({ state }) => state === 'final').length
+    await run(500)
     const perSecond = []
     for (let second = 0; second < 3; second++) {
       const before = finals()
       await run(1_000)
       perSecond.push(finals() - before)
     }
-    // Whole batches carry 27 per second, and spreading about 45.
+    // Whole batches carry 22 per second, and spreading about 44.
     expect(
-      perSecond.map((it) => it >= 22 && it <= 36),
+      perSecond.map((it) => it >= 20 && it <= 30),
       `${perSecond}`,
     ).toEqual([true, true, true])
   })

@@ -67,7 +67,7 @@ export class Flights {
 
   /** Whether a member's acknowledgements show that its line cannot receive spread batches at this rate (rule L11). */
   isMemberLagging(nowMs: number): boolean {
-    return this.#links().some(({ isLagging, measuredMs }) => isLagging && nowMs - measuredMs < DELAY_VALID_MS)
+    return this.#links().some((link) => link.isLagging && link.hasBacklog && nowMs - link.measuredMs < DELAY_VALID_MS)
   }
 
   /** The oldest batch that was spread and has not arrived. */

@@ -40,6 +40,11 @@ export class PeerLink {
   readonly #baseMs = { direct: Number.POSITIVE_INFINITY, spread: Number.POSITIVE_INFINITY }
   readonly #inTransit = new Map<string, Transmission>()
 
+  /** Whether anything is still in transit to the peer. */
+  get hasBacklog(): boolean {
+    return this.#inTransit.size > 0
+  }
+
   /** Records that a batch or a piece was sent to the peer. */
   sent(batch: string, transmission: Transmission): void {
     this.#inTransit.delete(batch)

@@ -1,5 +1,5 @@
 import type { Dependencies } from '../../dependencies.ts'
-import { DELAY_VALID_MS } from '../../timing.ts'
+import { PACING_MS_MAX } from '../../timing.ts'
 import type { Flights } from '../flights.ts'
 
 export interface PacerModules extends Pick<Dependencies, 'clock' | 'report'> {
@@ -7,13 +7,14 @@ export interface PacerModules extends Pick<Dependencies, 'clock' | 'report'> {
 }
 
 /**
- * Slows a lane that spreads to the rate of whole batches, while a member cannot receive more (rule L11).
+ * Holds back a lane that spreads until a lagging member has caught up, but only as far as the lane is ahead of what
+ * whole batches would have carried (rule L11).
  *
  * Invariant: once it has held the lane back, a timer resumes the lane. No acknowledgement may be on its way to do that.
  */
 export class Pacer {
   readonly #modules: PacerModules
-  /** When the line would have sent the last spread batch whole. */
+  /** When the line would have sent the recent spread batches whole. */
   #dueMs = 0
   #cancelTimer: (() => void) | undefined
 
@@ -23,7 +24,8 @@ export class Pacer {
 
   /** @param wholeMs the time that the batch would have taken without spreading */
   noteSpread(wholeMs: number): void {
-    this.#dueMs = this.#modules.clock.monotonicMs() + Math.min(wholeMs, DELAY_VALID_MS)
+    const nowMs = this.#modules.clock.monotonicMs()
+    this.#dueMs = Math.min(Math.max(this.#dueMs, nowMs) + wholeMs, nowMs + PACING_MS_MAX)
     this.stop()
   }
 
