@@ -95,8 +95,9 @@ export class Gathering {
     const gain = paidOff ? this.#usualRate / rate : rate / this.#usualRate
     // The load may have changed between the two periods, and rates scatter, so one trial has a limited weight.
     this.#gain += (Math.min(1.25, Math.max(0.8, gain)) - this.#gain) / 4
-    const isConfirmed = this.#paysOff() === paidOff && gain >= GAIN_MIN === paidOff
-    this.#periodsBetweenTrials = isConfirmed ? Math.min(2 * this.#periodsBetweenTrials, PERIODS_BETWEEN_TRIALS_MAX) : 1
+    const agrees = gain >= GAIN_MIN === paidOff
+    const periods = Math.ceil(this.#periodsBetweenTrials * (agrees ? 2 : 0.5))
+    this.#periodsBetweenTrials = this.#paysOff() === paidOff ? Math.min(periods, PERIODS_BETWEEN_TRIALS_MAX) : 1
     this.#periodsLeft = this.#periodsBetweenTrials
     this.#isTrial = false
   }
