@@ -15,7 +15,7 @@ with the type and meaning of every response field. Later releases may add fields
 - \`authorization: Bearer TOKEN\` identifies a client that the replica vouches for. Signed transactions need no token.
 - Transaction content may name people, so members sign requests for it: \`authorization: Etalon key=PUBLICKEY, type=ed25519, until=MS, signature=HEX\`. The signature covers \`etalon/read/1\`, a zero byte, the 32-byte network id, and the string \`MS PATH\`. MS is network time (\`timeMs\` in the status), and the path is percent-encoded and includes the query. A signature of the path \`/v1/blocks/*/receipts\` is valid for every block.
 - [Reads](../explanation/reads.md) explains who vouches for each route's response.
-- \`/v1/channel\` is a WebSocket that carries many transactions at a time. \`etalon/client\` uses it through \`Channel\`.
+- \`/v1/channel\` is a WebSocket that carries many transactions at a time. \`etalon/client\` uses it through \`Channel\`. A client that sets \`shared_paths\` gets one proof for each run of consecutive receipts.
 - \`/v1/events\` sends a \`block\` event for each final block, whose data matches the schema \`BlockEvent\`. To resume, send the last id as \`Last-Event-ID\`, as browsers do. With \`contract\`, only blocks with that contract's events are sent. Ids without data are sent in between, so a listener need not resume from its last match.
 
 Any HTTP client can submit a call as JSON. While \`npm start\` runs:

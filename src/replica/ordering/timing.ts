@@ -107,7 +107,7 @@ export const FORWARDING_PAUSE_MS_MAX = 40_000
  */
 export const RECEIVER_LAG_MS_MAX = 30
 /**
- * Longest such wait before each batch.
+ * Time for which an author that spreads waits for a lagging member before each batch.
  * @bound ms. Beyond the limit: The batch is sent.
  */
 export const PACING_MS_MAX = 300
