@@ -65,7 +65,7 @@ export const LINE_VALID_MS = 300_000
 /** Time after which a lane that spreads under pressure measures whole batches again, for the same reason, in ms. */
 export const BASELINE_VALID_MS = 50_000
 /** A wait for a delivery is a stall if it lasts this long in addition to two round trips, in ms. */
-export const STALL_MS = 400
+export const LANE_STALL_MS = 400
 /** Time after its own transactions last waited during which a replica does not offer to forward pieces, in ms. */
 export const BUSY_LANE_MS = 3_000
 /**

@@ -1,4 +1,4 @@
-import { QUEUED_MS_MIN, RATE_PERIOD_MS, STALL_MS } from '../timing.ts'
+import { LANE_STALL_MS, QUEUED_MS_MIN, RATE_PERIOD_MS } from '../timing.ts'
 import type { Flight } from './flights.ts'
 import type { Delivery } from './send-window.ts'
 
@@ -32,7 +32,7 @@ export class RateMeter {
 
   /** Returns whether these flights end a stall, in which transactions waited and nothing arrived. Call it before `note`. */
   endsStall(arrived: readonly Flight[], nowMs: number): boolean {
-    return arrived.length > 0 && nowMs - this.#progressMs > STALL_MS + 2 * this.#roundTripMs
+    return arrived.length > 0 && nowMs - this.#progressMs > LANE_STALL_MS + 2 * this.#roundTripMs
   }
 
   /**
