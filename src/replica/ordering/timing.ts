@@ -66,6 +66,8 @@ export const LINE_VALID_MS = 300_000
 export const BASELINE_VALID_MS = 50_000
 /** A wait for a delivery is a stall if it lasts this long in addition to two round trips, in ms. */
 export const LANE_STALL_MS = 400
+/** Time after a stall or a leader change in which a lane does not begin to spread, because its peers are busy too, in ms. */
+export const BACKLOG_MS = 5_000
 /** Time after its own transactions last waited during which a replica does not offer to forward pieces, in ms. */
 export const BUSY_LANE_MS = 3_000
 /**

@@ -108,6 +108,12 @@ describe('L9 and L11: a lane', () => {
     expect(lane.offer(900, 20)).toEqual(['110 spread'])
   })
 
+  it('does not take the backlog after a stall for a load that needs spreading', () => {
+    const lane = new Lane()
+    lane.choice.noteDisturbance(0)
+    expect(lane.offer(900, 6)).toEqual(['0.5 compressed', '5 spread'])
+  })
+
   it('does not flap with a member that keeps withdrawing its support', () => {
     const lane = new Lane()
     const changes = Array.from({ length: 60 }, (_, i) => {

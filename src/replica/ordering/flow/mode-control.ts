@@ -75,8 +75,9 @@ export class ModeControl {
     const isDisturbed = regency !== (this.#regency ?? regency) || this.#meter.endsStall(arrived, nowMs)
     this.#regency = regency
     if (!isDisturbed) return
-    this.#meter.restart()
-    this.choice.discardRecent()
+    // A full line should compress at once to clear its backlog. Its rate is measured again before it spreads.
+    if (this.choice.mode !== 'whole') this.#meter.restart()
+    this.choice.noteDisturbance(nowMs)
   }
 
   #onChange(before: SendingMode, roundTripMs: number): void {

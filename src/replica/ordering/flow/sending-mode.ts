@@ -2,6 +2,7 @@ import { assert } from '../../../base/assert.ts'
 import { nextBackoff } from '../../../base/backoff.ts'
 import type { SendingMode } from '../../common/status-types.ts'
 import {
+  BACKLOG_MS,
   BASELINE_MS,
   BASELINE_VALID_MS,
   BUSY_LANE_MS,
@@ -54,6 +55,7 @@ export class ModeChoice {
   #spreadSinceMs = 0
   #rampMs = 0
   #retryMs = 0
+  #settledMs = 0
   /** The line's rate when spreading last failed. */
   #failedAtRate = 0
   #pauseMs = SPREADING_PAUSE_MS
@@ -74,7 +76,7 @@ export class ModeChoice {
     else this.#judgeLine(period, nowMs)
     const isNeeded = this.mode === 'compressed' && this.#gainUnderPressure(BASELINE_MS) >= LIGHT_SHARE
     const isPaused = nowMs < this.#retryMs && this.#lineRate > SLOWED_SHARE * this.#failedAtRate
-    if (!isNeeded || support !== 'beginning' || isPaused) return
+    if (!isNeeded || support !== 'beginning' || isPaused || nowMs < this.#settledMs) return
     this.#spreadSinceMs = nowMs
     // The windows of the author and its forwarders need a few round trips to open.
     this.#rampMs = 3 * roundTripMs
@@ -89,8 +91,10 @@ export class ModeChoice {
     this.#endSpreading(reason, nowMs)
   }
 
-  discardRecent(): void {
+  /** Forgets the recent rates after a stall or a leader change, and waits for the backlog that every lane then has. */
+  noteDisturbance(nowMs: number): void {
     this.#recent = []
+    this.#settledMs = nowMs + BACKLOG_MS
   }
 
   #judgeLine(period: Period, nowMs: number): void {
