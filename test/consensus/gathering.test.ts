@@ -80,6 +80,13 @@ describe('N1b: in a simulated network', () => {
     ).toEqual([true, true, 0])
   })
 
+  it('a leader waits no longer if no block is open either', async () => {
+    vi.spyOn(Gathering.prototype, 'isWaitingForCallers').mockReturnValue(true)
+    vi.spyOn(Gathering.prototype, 'haveCallersReturned').mockReturnValue(false)
+    const { p50Ms } = await runExperiment({ ...LAN, clients: 300, warmUpSeconds: 0.4, seconds: 0.25 })
+    expect([p50Ms >= 60, p50Ms < 70], `${p50Ms}`).toEqual([true, true])
+  })
+
   it.each([
     ['with spare CPU time', false, BUSY],
     ['under a light load', true, 100],
