@@ -12,12 +12,9 @@ import { Mark } from '../parts/mark.tsx'
 import { Organization } from '../parts/organization.tsx'
 import type { Column } from '../parts/table.tsx'
 import { t } from '../texts.ts'
+import { deviationText, type Estimate } from './summaries.ts'
 
 /** Displays findings, inspections and results, which look the same for a station and for a pump. */
-
-type Estimate = Pick<SurveyResult, 'deviationPpm' | 'uncertaintyPpm'>
-
-export const deviationText = (it: Estimate): string => formatPpm(1e6 * deviationOf(it.deviationPpm), it.uncertaintyPpm)
 
 export function oddsText(evidenceMilli: number): string {
   const odds = roundedOdds(evidenceMilli)

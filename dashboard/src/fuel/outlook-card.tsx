@@ -4,9 +4,10 @@ import { formatNumber, formatPpm, withFuelCoverage } from '../format.ts'
 import { type Column, PlainTable } from '../parts/table.tsx'
 import { t } from '../texts.ts'
 import { type AfterInspection, type AfterRefuels, MORE_REFUELS_MAX, outlookOf, verdictOf } from './outlook.ts'
-import { errorText, Verdict } from './ranking.tsx'
+import { Verdict } from './ranking.tsx'
 import type { Series } from './readings.ts'
 import type { RegionData } from './region.ts'
+import { errorText } from './summaries.ts'
 
 const COLUMNS: readonly Column<AfterRefuels>[] = [
   {

@@ -9,7 +9,6 @@ import { t } from '../texts.ts'
 import {
   accuserText,
   Deviation,
-  deviationText,
   inspectionText,
   oddsText,
   pastText,
@@ -19,6 +18,7 @@ import {
   uncreditedText,
   VerdictMark,
 } from './findings.tsx'
+import { deviationText } from './summaries.ts'
 
 /** Displays the verdicts on a station's pumps. Before fuel 1.3.0, a station has none. */
 

@@ -7,6 +7,7 @@ import { Mark } from '../parts/mark.tsx'
 import { type Column, FIRST_ROWS, Table } from '../parts/table.tsx'
 import { type TextKey, t } from '../texts.ts'
 import type { RankedDispenser, RegionData } from './region.ts'
+import { errorText } from './summaries.ts'
 
 const VERDICTS = ['suspect', 'inconclusive', 'conforming'] as const satisfies readonly TextKey[]
 
@@ -78,9 +79,6 @@ export function Ranking({ data }: { readonly data: RegionData }) {
     </>
   )
 }
-
-export const errorText = ({ errorPpm, deviationPpm }: Pick<DispenserFinding, 'errorPpm' | 'deviationPpm'>): string =>
-  errorPpm === null ? '–' : formatPpm(errorPpm, deviationPpm ?? 0)
 
 const breadthText = ({ readings, vehicles, organizations }: RankedDispenser): string =>
   t('readingsBy', { readings, vehicles, organizations })

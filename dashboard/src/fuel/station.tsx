@@ -17,7 +17,6 @@ import { PlainTable } from '../parts/table.tsx'
 import { t } from '../texts.ts'
 import {
   accuserText,
-  deviationText,
   inspectionText,
   oddsText,
   pastText,
@@ -28,11 +27,9 @@ import {
   VerdictMark,
 } from './findings.tsx'
 import { Pumps, PumpVerdicts } from './pumps.tsx'
+import { addressOf, deviationText } from './summaries.ts'
 
 /** Displays the verdict on a listed station. The fuel page and the verification page share it. */
-
-export const addressOf = ({ address, city, area, closed }: JudgedStation): string =>
-  [address, city, area, closed ? t('stationClosed') : ''].filter((it) => it !== '').join(', ')
 
 /** Returns the remarks that qualify a verdict, such as a lone accuser or an accusation that predates an inspection. */
 export function remarksOn({ finding, earlier, former }: JudgedStation): string {

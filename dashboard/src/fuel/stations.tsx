@@ -1,6 +1,6 @@
 import { useEffect, useRef } from 'preact/hooks'
 import type { StationWithResults } from '../../../src/apps/fuel/browser.ts'
-import { deviationOf, flaggedPumps, isAlarming } from '../../../src/apps/fuel/browser.ts'
+import { deviationOf, flaggedPumps } from '../../../src/apps/fuel/browser.ts'
 import type { QueryResult } from '../../../src/client/calls/typed.ts'
 import type { JudgedStation, StationRegister } from '../../../src/contracts/fuel/model.ts'
 import { filtered, setFilters, useAddress } from '../address.ts'
@@ -14,21 +14,15 @@ import { type Column, FIRST_ROWS, Table } from '../parts/table.tsx'
 import { query } from '../replica.ts'
 import { StationMatches } from '../search/matches.tsx'
 import { t } from '../texts.ts'
-import { deviationText, oddsText, periodText } from './findings.tsx'
+import { oddsText, periodText } from './findings.tsx'
 import { StationInstruments } from './instruments.tsx'
 import { pumpsText } from './pumps.tsx'
-import { addressOf, failureOf, remarksOn, Station, StationVerdict } from './station.tsx'
+import { failureOf, remarksOn, Station, StationVerdict } from './station.tsx'
+import { addressOf, deviationText, needsAttention, pumpsWith } from './summaries.ts'
 
 type Ranking = QueryResult<'fuel', 'stationRanking'>
 
 const RANKED_MAX = 25
-
-/** Returns the numbers of a station's pumps with the given verdict. */
-const pumpsWith = ({ pumps = [] }: JudgedStation, verdict: 'suspect' | 'lead'): string =>
-  pumps.flatMap((it) => (it.verdict === verdict ? it.pump : [])).join(', ')
-
-export const needsAttention = (station: JudgedStation): boolean =>
-  isAlarming(station) || station.stationVerdict === 'lead' || pumpsWith(station, 'lead') !== ''
 
 /** The ranking of listed stations, and the details of the selected one. */
 export function Stations({ registers }: { readonly registers: readonly StationRegister[] }) {
