@@ -5,8 +5,6 @@ import type { RealNode } from './real-node.ts'
 /** Starts four voters, and returns an admitted observer that has not started. */
 export async function admittedObserver(): Promise<RealNode> {
   const network = await RealNetwork.start(4, LONG_VALIDITY)
-  // A voter that has just started counts as cut off, and on a busy machine for longer than a query waits.
-  for (const node of network.nodes) await node.until(({ stale }) => stale === undefined, 'hears its peers')
   const observer = await network.addObserver()
   await network.admit(observer)
   return observer

@@ -80,13 +80,18 @@ export class RealNetwork {
     return new this(await founder.prepare({ ...options, config: {}, folder, replicas }), options)
   }
 
-  /** Founds a network, and starts its voters. */
+  /** Founds a network, starts its voters, and waits until each one answers reads. */
   static async start(replicas: number, options: NetworkOptions = {}): Promise<RealNetwork> {
     const network = await RealNetwork.found(replicas, options)
-    await network.start().catch(async (error: unknown) => {
+    try {
+      await network.start()
+      // A voter counts as cut off until it hears its peers, and on a busy machine for longer than a read waits.
+      for (const node of replicas > 1 ? network.running() : [])
+        await node.until(({ stale }) => stale === undefined, 'hears its peers')
+    } catch (error) {
       await network.close(true)
       throw error
-    })
+    }
     return network
   }
 
