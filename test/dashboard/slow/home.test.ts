@@ -49,6 +49,12 @@ describe.skipIf(!isInstalled)("the dashboard's first page", () => {
 
   test.each(['br', 'gzip'])('stays within its budget of bytes until it shows data, with %s', async (encoding) => {
     const fresh = await browser.newPage()
+    // The page reloads its data every few seconds, so a slow machine would count some requests twice.
+    await fresh.addInitScript(() => {
+      const { setTimeout } = globalThis
+      const soonOnly = (work, ms = 0) => (ms < 2_000 ? setTimeout(work, ms) : 0)
+      Object.assign(globalThis, { setTimeout: soonOnly, setInterval: () => 0 })
+    })
     let bytes = 0
     // The test fetches for the browser, which would not let it choose the encoding.
     await fresh.route(/^(?!.*\/v1\/events)/, async (route) => {
