@@ -74,8 +74,8 @@ export const SIMULATED: readonly Mutant[] = [
     name: 'executed-on-the-ledger',
     rule: 'N4',
     about: 'Execution reads the ledger, and not the blocks above it.',
-    in: 'StagedBlocks.get',
-    find: 'return $_.value',
+    in: 'StagedBlocks.#lastChange',
+    find: 'return change',
     replace: ';',
   },
   {
