@@ -206,7 +206,8 @@ const SUBMITTING: readonly Way[] = [
     'org propose remove-observer $OBSERVER',
   ),
   submitting('measure run heat 1.0.0 @signed.bin --key utility.key.json', SEVERAL),
-  submitting('bench --clients 1 --for 1s --yes --key maker.key.json', { needsTunnel: true }),
+  // The run must outlast its first call, also on a busy machine.
+  submitting('bench --clients 1 --for 20s --yes --key maker.key.json', { needsTunnel: true }),
   submitting('gateway --data gateway-2 --port 0 --workers 0 --folder inbox-# --wait 1s --key utility.key.json', {
     waits: true,
   }),
