@@ -11,6 +11,7 @@ import type { NodeConfig } from './config/index.ts'
 import { attestationOptions } from './config/index.ts'
 import { countStop } from './identity/index.ts'
 import type { Node, NodeReplica } from './interface.ts'
+import { systemClock } from './machine/index.ts'
 import type { CounterMap } from './monitoring/index.ts'
 import { droppedLines } from './monitoring/index.ts'
 import { ServiceReplies } from './services/index.ts'
@@ -132,6 +133,7 @@ async function serve(running: Running, run: Run): Promise<NodeParts> {
     replica,
     runtime,
     tip,
+    clock: systemClock,
     logger: options.logger,
     checkpoints: running.checkpoints,
     replies,

@@ -73,7 +73,8 @@ export class ServiceNetwork extends InProcessNetwork {
       )
       this.stores[id] = checkpoints
       const replies = new ServiceReplies(() => replica.timeMs)
-      this.modules[id] = { replies, context: replica.context, ledger, replica, runtime, tip, logger, logs, checkpoints }
+      const own = { checkpoints, clock: skippingClock, logger, logs, replies, tip }
+      this.modules[id] = { ...own, context: replica.context, ledger, replica, runtime }
     })
     await Promise.all(starts)
     return this
@@ -90,6 +91,7 @@ export class ServiceNetwork extends InProcessNetwork {
   override loseDisk(id: number): void {
     super.loseDisk(id)
     rmSync(this.checkpointFolder(id), { recursive: true, force: true })
+    rmSync(`${this.checkpointFolder(id)}.json`, { force: true })
   }
 
   /** Starts a service that resumes from its journal. */

@@ -95,6 +95,16 @@ export class LogReader {
   }
 
   /**
+   * Waits until the ledger has every block that was acknowledged anywhere before now.
+   * @throws EtalonError `replica/halted`
+   */
+  async catchUp(): Promise<void> {
+    this.#waitsFor = 'its replica is catching up'
+    await this.#awaitWritten(await this.#currentUnless(() => false))
+    this.#waitsFor = undefined
+  }
+
+  /**
    * Waits for the block that the reader starts after, and verifies its hash.
    * @throws EtalonError `block/left-behind`, `block/pruned`, `replica/halted`
    */
@@ -177,17 +187,24 @@ export class LogReader {
     const { replica } = this.#modules
     if (height <= replica.finalHeight) return
     this.#waitsFor = `its replica has not reached block ${height}`
-    let current = Number.POSITIVE_INFINITY
+    const current = await this.#currentUnless(() => height <= replica.finalHeight)
+    if (height > current) throw this.#leftBehind(`the network's newest block is ${current}`)
+  }
+
+  /** Returns the final height once a quorum has confirmed that it is current, or a condition holds. */
+  async #currentUnless(isDone: () => boolean): Promise<Height> {
+    const { replica } = this.#modules
+    let isCurrent = false
     const cancel = replica.awaitFresh((refusal) => {
-      if (refusal === undefined) current = replica.finalHeight
+      isCurrent = refusal === undefined
       this.#wake?.()
     })
     try {
-      while (height > replica.finalHeight && height <= current) await this.#change()
+      while (!isCurrent && !isDone()) await this.#change()
     } finally {
       cancel()
     }
-    if (height > current) throw this.#leftBehind(`the network's newest block is ${current}`)
+    return replica.finalHeight
   }
 
   async #awaitWritten(height: Height): Promise<void> {
@@ -198,12 +215,12 @@ export class LogReader {
 
   /** Pauses while backfill may still fetch a missing block. @throws EtalonError `block/pruned` if it will not */
   async #awaitBackfill(height: Height): Promise<void> {
-    const { ledger, replica } = this.#modules
+    const { clock, ledger, replica } = this.#modules
     this.#assertOpen()
     if (!replica.mayBackfill(height) || this.#mayLoad()) throw prunedError(ledger, height)
     this.#waitsFor = `its replica is fetching block ${height}`
-    const timer = setTimeout(() => this.#wake?.(), BACKFILL_POLL_MS)
-    await this.#change().finally(() => clearTimeout(timer))
+    const cancel = clock.after(BACKFILL_POLL_MS, () => this.#wake?.())
+    await this.#change().finally(cancel)
   }
 
   /** Waits until something may have changed. @throws EtalonError `replica/halted` */

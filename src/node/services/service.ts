@@ -138,7 +138,7 @@ export class Service<Reply> {
       // `onHalt` must not run before `replicate` has returned.
       await undefined
       this.#compare()
-      let after = this.#options.after ?? (await this.#load())
+      let after = this.#options.after ?? (await this.#chooseStart())
       while (this.#ended === undefined) {
         try {
           await this.#follow(after)
@@ -158,10 +158,18 @@ export class Service<Reply> {
     await this.#checkpointer?.close()
   }
 
+  /** Loads the network's stable checkpoint, if it has one. A ledger that is behind cannot tell. */
+  async #chooseStart(): Promise<LogPosition | undefined> {
+    if (this.#checkpointer === undefined) return undefined
+    await this.#reader.catchUp()
+    return await this.#load()
+  }
+
   /** Applies the blocks after a position, until the service ends or lacks one. */
   async #follow(after: LogPosition | undefined): Promise<void> {
     const checkpointer = this.#checkpointer
     await this.#reader.start()
+    await checkpointer?.begin()
     this.#slot.isVerified = true
     this.#advance(this.#position)
     // The service may have stopped between applying a block and saving it.
@@ -193,6 +201,7 @@ export class Service<Reply> {
       this.#backfill(height)
       this.#loading = `it is loading checkpoint ${height}`
       try {
+        await this.#checkpointer?.forget()
         signal.throwIfAborted()
         await load(held.read(), { height, hash, version: logVersionAt(modules, log, height).version })
       } catch (cause) {

@@ -43,11 +43,25 @@ export type Replies<Reply> = readonly (Reply extends PromiseLike<unknown> ? neve
 /** A service's state as bytes. How an iterable splits them does not matter. */
 export type SavedState = Uint8Array | AsyncIterable<Uint8Array> | Iterable<Uint8Array>
 
-/** Options for `Node.replicate`. `client` and `key` select the caller, unless `submit` names another. */
+/** Who sent a query, and the circumstances in which it runs. */
+export interface QueryCaller {
+  readonly organization: string
+  /** The member whose key signed the query. */
+  readonly member: string
+  /** The version of the log that is in force at the service's last block. */
+  readonly version: string
+  /** Aborts if the query has taken too long. It must then stop using the state, because `apply` continues. */
+  readonly signal: AbortSignal
+}
+
+/**
+ * Options for `Node.replicate`, which may also be an instance of your own class. `client` and `key` select the caller,
+ * unless `submit` names another.
+ */
 export interface ReplicateOptions<Reply> extends CallerOptions {
   /**
-   * The last block that the service has applied. Without it, the service loads a stable checkpoint if there is one,
-   * and otherwise starts at the beginning of the log.
+   * The last block that the service has applied. Without it, the service waits until its replica has caught up. It
+   * then loads a stable checkpoint if there is one, and otherwise starts at the beginning of the log.
    */
   readonly after?: LogPosition | null | undefined
   /**
@@ -58,8 +72,8 @@ export interface ReplicateOptions<Reply> extends CallerOptions {
   /**
    * Returns the state after a block. Equal states must give equal bytes. Required if the log has `checkpointEvery`.
    *
-   * `apply` waits until an array is stored, or until an iterable has yielded its first part. The iterable must
-   * therefore read a snapshot. If `save` throws, the service misses that checkpoint and keeps running.
+   * `apply` waits until the bytes are stored. The exception is an asynchronous iterable, which must read a snapshot:
+   * `apply` waits only for its first part. If `save` throws, the service misses that checkpoint and keeps running.
    */
   readonly save?: ((position: VersionedPosition) => SavedState | PromiseLike<SavedState>) | undefined
   /**
@@ -67,6 +81,12 @@ export interface ReplicateOptions<Reply> extends CallerOptions {
    * Required if the log has `checkpointEvery`. If it throws, the service halts.
    */
   readonly load?: ((bytes: AsyncIterable<Uint8Array>, position: VersionedPosition) => unknown) | undefined
+  /**
+   * Answers a member's `client.log(…).query` with up to 1 MiB. It must not change the state, and equal states must give
+   * equal bytes. It may run several times for one read, but never beside `apply`, `save`, `load` or another query. If
+   * it throws, only that read fails.
+   */
+  readonly query?: ((request: Uint8Array, caller: QueryCaller) => Uint8Array | PromiseLike<Uint8Array>) | undefined
   /** Called once if the service halts. If `apply` threw, the error's `cause` is what it threw. */
   readonly onHalt?: ((error: EtalonError) => void) | undefined
 }

@@ -34,7 +34,8 @@ function setUp(chunkBytes = SMALL) {
   const world = { freeBytes: 2 ** 40, isCurrent: true, votes: false, stable: [], attested: [], peer: '', fetched: [] }
   const get = (key: string) => {
     const list = { 'orders/checkpoints': world.stable, 'orders/attestations/org0': world.attested }[key]
-    return list && Buffer.from(JSON.stringify(list.map(({ root, size }) => ({ height: 1, hash: '', root, size }))))
+    const listed = list?.map(({ height = 1, root, size }) => ({ height, hash: '', root, size }))
+    return listed && Buffer.from(JSON.stringify(listed))
   }
   async function fetchChunks({ names, put }) {
     for (const name of names) {
@@ -177,6 +178,52 @@ describe('garbage collection', () => {
     expect([own.letters(), own.files().length]).toEqual(['abc', 3 + 2 * 2 + 1])
   })
 
+  const indexOf = ({ path }, { root }) => readFileSync(join(path, root)).subarray(-32).toString('hex')
+  const harms = {
+    'head is damaged': (own, held) => own.damage(held.root),
+    'head is missing': (own, held) => rmSync(join(own.path, held.root)),
+    'index is damaged': (own, held) => own.damage(indexOf(own, held)),
+    'index is missing': (own, held) => rmSync(join(own.path, indexOf(own, held))),
+  }
+  const moments = ['at a restart', 'before its first sweep', 'after a sweep']
+
+  it.each(Object.keys(harms).flatMap((harm) => moments.map((moment) => [harm, moment])))(
+    'keeps the chunks of a checkpoint whose %s %s, until it is superseded, but no later garbage',
+    async (harm, moment) => {
+      const own = setUp()
+      await own.store.collect()
+      const stable = await own.save('ab')
+      own.world.stable = [stable]
+      stable.release()
+      if (moment === 'after a sweep') await own.store.collect()
+      if (moment === 'at a restart') await own.store.close()
+      harms[harm](own, stable)
+      const store = moment === 'at a restart' ? own.open() : own.store
+      await store.collect()
+      const garbage = await store.save(parts(stateOf('c')), signal)
+      garbage.release()
+      await store.collect()
+      expect(own.letters()).toBe('ab')
+      own.world.stable = []
+      // A failed repair would keep it for a few more minutes.
+      await store.close()
+      await own.open().collect()
+      expect(own.files()).toEqual([])
+    },
+  )
+
+  it('keeps nothing for a new checkpoint that it never had, or for an outdated attestation', async () => {
+    const { letters, save, store, world } = setUp()
+    const [stable, garbage] = [await save('a'), await save('b')]
+    Object.assign(world, { stable: [{ ...stable, height: 2 }], attested: [{ root: '1'.repeat(64), size: 1 }] })
+    for (const held of [stable, garbage]) held.release()
+    await store.collect()
+    expect(letters()).toBe('a')
+    world.stable = [{ height: 3, root: '2'.repeat(64), size: 1 }]
+    await store.collect()
+    expect(letters()).toBe('')
+  })
+
   it('waits after a restart until the ledger is up to date', async () => {
     const { letters, open, save, store, world } = setUp()
     await save('a')
@@ -225,6 +272,30 @@ describe('garbage collection', () => {
     await store.collect()
     expect(letters()).toBe('ab')
   })
+})
+
+describe('the list of saved checkpoints', () => {
+  const at = (height: number, { root, size }) => ({ height, hash: '0'.repeat(64), root, size })
+
+  it('survives a restart', async () => {
+    const { open, save, store } = setUp()
+    const saved = [at(1, await save('a'))]
+    await store.noteSaved('orders', saved)
+    await store.close()
+    expect(open().saved('orders')).toEqual(saved)
+  })
+
+  it.each([undefined, '', '{"orders":[{"height":1', '{"orders":[1]}', 'null'])(
+    'is rebuilt from the attestations on this disk that follow the last right one, if the file has %j',
+    async (text) => {
+      const { open, path, save, world } = setUp()
+      const [repaired, right, wrong] = [at(1, await save('a')), at(2, await save('b')), at(3, await save('c'))]
+      const foreign = at(4, { root: '1'.repeat(64), size: 1 })
+      Object.assign(world, { stable: [right], attested: [repaired, right, wrong, foreign] })
+      if (text !== undefined) writeFileSync(`${path}.json`, text)
+      expect(open().saved('orders')).toMatchObject([{ root: wrong.root }])
+    },
+  )
 })
 
 describe('fetching', () => {

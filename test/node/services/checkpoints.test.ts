@@ -138,6 +138,24 @@ describe('one service', () => {
     expect(stableIn(network.get(0).ledger, 'counted')[0].size).toBe(EVERY * 2)
   })
 
+  it('applies nothing while the parts of a synchronous iterable are read', async () => {
+    await start(1)
+    const store = new Store()
+    const { save } = network.stores[0]
+    // The next block is final before the first part is stored.
+    vi.spyOn(network.stores[0], 'save').mockImplementationOnce(async function (...args) {
+      await until(() => network.get(0).ledger.tip().header.height > EVERY, 'the replica has continued')
+      return save.apply(this, args)
+    })
+    function* live() {
+      for (const row of store.rows) yield Buffer.from(`${row}\n`)
+    }
+    const { send } = open(0, store, { save: live })
+    for (let i = 0; i <= EVERY; i++) await send('x')
+    await until(() => stableHeight() === EVERY, 'the checkpoint is stable')
+    expect(stableIn(network.get(0).ledger, 'counted')[0].size).toBe(EVERY * 2)
+  })
+
   it('lets an idle network rest, although each attestation makes a block', async () => {
     network = new ServiceNetwork(1, PATIENT)
     network.contracts = [...BUILT_IN_CONTRACTS, defineLog({ name: 'counted', checkpointEvery: 1 })]
@@ -185,6 +203,52 @@ describe('four services', () => {
     const repaired = open(3)
     expect(await repaired.send('salad')).toBe(2)
     expect(repaired.store.rows).toEqual(['one pizza', 'salad'])
+  })
+
+  it.each(['an empty database', 'an earlier database', 'a new machine'])(
+    'do not halt a repaired one at its next restart, after a repair with %s',
+    async (repair) => {
+      await start(4)
+      const services = ALL.map((id) => open(id))
+      await services[3].send('one pizza')
+      const earlier = structuredClone({ rows: services[3].store.rows, last: services[3].store.last })
+      services[3].store.rows.push('planted')
+      await nextStable(() => services[0].send('x'))
+      await until(() => services[3].store.halts.length > 0, 'the edited service halts')
+      await services[3].stop()
+      await nextStable(() => services[0].send('y'))
+      await services[0].send('z')
+      const store = new Store()
+      if (repair === 'an earlier database') Object.assign(store, earlier)
+      if (repair === 'a new machine')
+        Object.assign(store, { rows: [...services[0].store.rows], last: services[0].store.last })
+      for (const restart of [0, 1]) {
+        await network.stop(3)
+        if (repair === 'a new machine' && restart === 0) network.loseDisk(3)
+        await network.embed(3)
+        const repaired = open(3, store)
+        await repaired.sync(PATIENTLY)
+        await repaired.stop()
+      }
+      await services[0].sync(PATIENTLY)
+      expect([store.halts, store.rows]).toEqual([[], services[0].store.rows])
+    },
+  )
+
+  it('let a new one on an empty disk load the checkpoint, which has rows from before the log', async () => {
+    await start(4)
+    const services = ALL.map((id) => open(id, Object.assign(new Store(), { rows: ['founding'] })))
+    await nextStable(() => services[0].send('x'))
+    await network.stop(3)
+    network.loseDisk(3)
+    const reconnect = network.isolate(3)
+    await network.embed(3)
+    const joined = open(3)
+    const report = () => network.modules[3].logs.status(network.get(3).replica).services[0]
+    await until(() => report().reason === 'its replica is catching up', 'it waits')
+    reconnect()
+    await joined.sync(PATIENTLY)
+    expect([joined.store.loads.length, joined.store.rows]).toEqual([1, services[0].store.rows])
   })
 
   it('halt one that has applied further blocks before its wrong checkpoint was outvoted', async () => {

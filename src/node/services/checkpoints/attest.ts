@@ -1,9 +1,9 @@
+import { waitToRetry } from '../../../client/transport/busy-retry.ts'
 import { type Checkpoint, isSameCheckpoint } from '../../../contracts/log/records.ts'
-import { sleep } from '../../../platform/timers.ts'
 import { ATTEST_METHOD } from '../../../protocol/codec/commands.ts'
 import { REPLICA_CLIENT } from '../../../protocol/types/index.ts'
 import { replicaCall } from '../../../replica/index.ts'
-import type { CallModules } from '../../embedded/index.ts'
+import type { ServiceModules } from '../modules.ts'
 import { attestedIn } from './log-state.ts'
 
 /** Pause before an attestation that was not ordered is submitted again, in ms. */
@@ -14,7 +14,7 @@ const RETRY_MS = 1_000
  * replica is an observer, which may become a voter.
  */
 export async function attest(
-  { context, ledger, replica }: CallModules,
+  { clock, context, ledger, replica }: ServiceModules,
   log: string,
   checkpoint: Checkpoint,
   signal: AbortSignal,
@@ -28,6 +28,6 @@ export async function attest(
       )
       if (isFinal) return
     }
-    await sleep(RETRY_MS, signal)
+    await waitToRetry(RETRY_MS, { clock, signal })
   }
 }

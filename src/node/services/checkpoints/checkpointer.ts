@@ -1,3 +1,4 @@
+import { assert } from '../../../base/assert.ts'
 import { EtalonError } from '../../../base/errors.ts'
 import { ATTESTATIONS_MAX, type Checkpoint, isSameCheckpoint } from '../../../contracts/log/records.ts'
 import type { Height } from '../../../protocol/types/index.ts'
@@ -6,7 +7,7 @@ import { type ServiceModules, textOf } from '../modules.ts'
 import type { CheckpointStatus, LogPosition, ReplicateOptions } from '../types.ts'
 import { attest } from './attest.ts'
 import type { HeldCheckpoint } from './files.ts'
-import { attestedIn, stableIn } from './log-state.ts'
+import { stableIn } from './log-state.ts'
 import { type OpenedState, openState } from './saved-state.ts'
 
 interface Own {
@@ -31,6 +32,7 @@ export interface CheckpointerOptions {
  *
  * Invariants:
  * - At most one state is being stored, and at most `ATTESTATIONS_MAX` are held.
+ * - The service is judged only by what it has saved on this node since its state was last replaced.
  * - Only a stable checkpoint can halt the service. A failure to save only leaves this replica silent.
  */
 export class Checkpointer {
@@ -47,9 +49,22 @@ export class Checkpointer {
   constructor(modules: ServiceModules, options: CheckpointerOptions) {
     this.#modules = modules
     this.#options = options
-    // A restart must not hide a divergence. The state still derives from what was attested below it.
-    const attested = attestedIn(modules.ledger, options.log, modules.context.organization)
-    this.#own = attested.filter(({ height }) => height < options.after).map((checkpoint) => ({ checkpoint }))
+    // A restart must not hide a divergence. The state still derives from what was saved below it.
+    const earlier = modules.checkpoints.saved(options.log).filter(({ height }) => height < options.after)
+    this.#own = earlier.map((checkpoint) => ({ checkpoint }))
+  }
+
+  /** Forgets the checkpoints of any later state, durably. Await it before the first `apply`. */
+  async begin(): Promise<void> {
+    await this.#storing
+    await this.#note(this.#own.map(({ checkpoint }) => checkpoint))
+  }
+
+  /** Forgets all own checkpoints, durably. Await it before the state is replaced. */
+  async forget(): Promise<void> {
+    await this.#storing
+    this.#keep([])
+    await this.#note([])
   }
 
   /** Whether `apply` waits for `save`. */
@@ -113,7 +128,7 @@ export class Checkpointer {
 
   /** Takes a loaded checkpoint as the service's own. Its attestation replaces a wrong one from before a repair. */
   adopt(checkpoint: Checkpoint, held: HeldCheckpoint): void {
-    this.#keep([])
+    assert(this.#own.length === 0, 'the replaced state must have been forgotten')
     this.#add(checkpoint, held)
   }
 
@@ -145,18 +160,33 @@ export class Checkpointer {
     const { signal } = this.#options
     try {
       const held = await this.#modules.checkpoints.save(parts, signal)
+      const checkpoint = { ...position, root: held.root, size: held.size }
+      await this.#note([...this.#before(checkpoint).map((own) => own.checkpoint), checkpoint])
       if (signal.aborted) return held.release()
-      this.#add({ ...position, root: held.root, size: held.size }, held)
+      this.#add(checkpoint, held)
       this.compare()
     } catch (error) {
       if (!signal.aborted) this.#fail(position.height, `the state was not stored: ${textOf(error)}`)
     }
   }
 
+  /** A full disk must not halt the service, so a failure is only logged. The next note makes up for it. */
+  async #note(checkpoints: readonly Checkpoint[]): Promise<void> {
+    const { log, signal } = this.#options
+    await this.#modules.checkpoints.noteSaved(log, checkpoints).catch((error: unknown) => {
+      if (signal.aborted) return
+      this.#modules.logger.warn({ log, problem: textOf(error) }, 'the list of saved checkpoints was not written')
+    })
+  }
+
+  /** Returns the own checkpoints that remain beside a new one. */
+  #before({ height }: Checkpoint): readonly Own[] {
+    return this.#own.filter(({ checkpoint }) => checkpoint.height < height).slice(1 - ATTESTATIONS_MAX)
+  }
+
   #add(checkpoint: Checkpoint, held: HeldCheckpoint): void {
     const attesting = new AbortController()
-    const earlier = this.#own.filter((it) => it.checkpoint.height < checkpoint.height)
-    this.#keep([...earlier, { checkpoint, held, attesting }].slice(-ATTESTATIONS_MAX))
+    this.#keep([...this.#before(checkpoint), { checkpoint, held, attesting }])
     this.#status = { saved: checkpoint.height, pauseMs: this.#status.pauseMs }
     attest(this.#modules, this.#options.log, checkpoint, attesting.signal).catch((error: unknown) =>
       this.#fail(checkpoint.height, `it was not attested: ${textOf(error)}`),

@@ -1,6 +1,6 @@
 import { EtalonError } from '../../../base/errors.ts'
+import { waitToRetry } from '../../../client/transport/busy-retry.ts'
 import type { Checkpoint } from '../../../contracts/log/records.ts'
-import { sleep } from '../../../platform/timers.ts'
 import { type Height, hasHeight } from '../../../protocol/types/index.ts'
 import type { ServiceModules } from '../modules.ts'
 import type { HeldCheckpoint } from './files.ts'
@@ -45,6 +45,6 @@ export async function fetchStable(
     } finally {
       endBackfill()
     }
-    await sleep(RETRY_MS, signal)
+    await waitToRetry(RETRY_MS, { clock: modules.clock, signal })
   }
 }

@@ -21,6 +21,10 @@ export interface CheckpointFiles {
    * @throws EtalonError `checkpoint/unavailable` if no peer has supplied a part for a while
    */
   fetch(content: CheckpointContent, signal: AbortSignal): Promise<HeldCheckpoint>
+  /** Returns the newest checkpoints that a log's service has saved here since its state was replaced, oldest first. */
+  saved(log: string): readonly Checkpoint[]
+  /** Replaces what `saved` returns, durably. */
+  noteSaved(log: string, checkpoints: readonly Checkpoint[]): Promise<void>
   /** Makes even a pruning replica backfill the blocks above a height, until the returned function is called. */
   backfillAbove(height: Height): () => void
 }

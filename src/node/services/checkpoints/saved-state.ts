@@ -7,16 +7,18 @@ export interface OpenedState {
 }
 
 /**
- * Validates what `save` returned. It also reads an iterable's first part, because a generator takes its snapshot only
- * then, which must be before the next `apply`.
+ * Validates what `save` returned. It also reads an asynchronous iterable's first part, because a generator takes its
+ * snapshot only then, which must be before the next `apply`.
  * @throws TypeError, or what the iterable throws
  */
 export async function openState(state: SavedState): Promise<OpenedState> {
   // The array may be the live state, and a copy of a large one would not fit into memory.
   if (state instanceof Uint8Array) return { parts: partsOf([state]), isSnapshot: false }
   if (typeof state !== 'object' || state === null || !(Symbol.asyncIterator in state || Symbol.iterator in state))
-    throw new TypeError('it must return a `Uint8Array`, or an async iterable of them')
+    throw new TypeError('it must return a `Uint8Array`, or an iterable of them')
   const parts = partsOf(state)
+  // An array of arrays, or a generator, may hold or read the live state too.
+  if (!(Symbol.asyncIterator in state)) return { parts, isSnapshot: false }
   const first = await parts.next()
   async function* all(): AsyncGenerator<Uint8Array> {
     try {

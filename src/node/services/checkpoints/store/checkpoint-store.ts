@@ -14,7 +14,7 @@ import { textOf } from '../../modules.ts'
 import type { CheckpointContent, CheckpointFiles, HeldCheckpoint } from '../files.ts'
 import { attestedIn, stableIn } from '../log-state.ts'
 import { ChunkFolder, nameOf, type Tagged, taggedBuffer, withTag } from './chunk-folder.ts'
-import { Collector, type Pin } from './collector.ts'
+import { type ChunkNames, Collector, type Pin } from './collector.ts'
 import { cut } from './cut.ts'
 import {
   CHUNK_BYTES,
@@ -29,11 +29,13 @@ import {
   lengthsOf,
 } from './format.ts'
 import { Repairer } from './repairer.ts'
+import { SavedList } from './saved-list.ts'
 
 /** The folder of the chunks, inside the data folder. */
 export const CHECKPOINTS_FOLDER = 'checkpoints'
 
 export interface CheckpointStoreOptions {
+  /** The folder of the chunks. The list of saved checkpoints has the same path, with `.json` added. */
   readonly path: string
   readonly organization: string
   readonly diskFreeBytesMin?: number | undefined
@@ -65,6 +67,7 @@ export class CheckpointStore implements CheckpointFiles, CheckpointSource {
   readonly #collector: Collector
   readonly #closing = new AbortController()
   readonly #repairer: Repairer
+  readonly #saved: SavedList
 
   constructor(options: CheckpointStoreOptions, modules: CheckpointStoreModules) {
     const { clock, disk, logger, replica, runtime } = modules
@@ -73,12 +76,14 @@ export class CheckpointStore implements CheckpointFiles, CheckpointSource {
     this.#chunkBytes = options.chunkBytes ?? CHUNK_BYTES
     this.#logs = [...new Set(runtime.logs.filter((it) => it.checkpointEvery !== undefined).map(({ name }) => name))]
     this.#folder = new ChunkFolder(options.path, disk, options.diskFreeBytesMin ?? FREE_BYTES_MIN)
+    this.#saved = new SavedList(`${options.path}.json`, logger)
     this.#collector = new Collector({
       clock,
       logger,
       folder: this.#folder,
       listed: () => this.#listed().map(({ root }) => root),
       isCurrent: () => replica.staleness() === undefined,
+      isSuperseded: (root) => this.#isSuperseded(root),
       namesOf: (root) => this.#namesOf(root),
     })
     const { signal } = this.#closing
@@ -125,6 +130,22 @@ export class CheckpointStore implements CheckpointFiles, CheckpointSource {
     })
   }
 
+  saved(log: string): readonly Checkpoint[] {
+    const noted = this.#saved.get(log)
+    if (noted !== undefined) return noted
+    // Without the list, take this disk's attested checkpoints. A right one shows that the state was right by then.
+    const { ledger } = this.#modules
+    const stable = stableIn(ledger, log)
+    const attested = attestedIn(ledger, log, this.#organization)
+    const right = attested.findLastIndex((own) => stable.some((it) => isSameCheckpoint(it, own)))
+    return attested.slice(right + 1).filter(({ root }) => this.#folder.has(root))
+  }
+
+  async noteSaved(log: string, checkpoints: readonly Checkpoint[]): Promise<void> {
+    this.#closing.signal.throwIfAborted()
+    await this.#saved.set(log, checkpoints)
+  }
+
   backfillAbove(height: Height): () => void {
     return this.#modules.replica.backfillAbove(height)
   }
@@ -143,12 +164,24 @@ export class CheckpointStore implements CheckpointFiles, CheckpointSource {
   /** Ends the background work. Call it before the ledger closes. */
   async close(): Promise<void> {
     this.#closing.abort(new EtalonError('replica/stopping', 'the node has stopped'))
-    await Promise.all([this.#collector.close(), this.#repairer.close()])
+    await Promise.all([this.#collector.close(), this.#repairer.close(), this.#saved.close()])
   }
 
   #listed(): readonly Checkpoint[] {
     const { ledger } = this.#modules
     return this.#logs.flatMap((log) => [...stableIn(ledger, log), ...attestedIn(ledger, log, this.#organization)])
+  }
+
+  /** Returns whether the ledger lists a checkpoint only as an attestation that can no longer become stable. */
+  #isSuperseded(root: Digest): boolean {
+    const { ledger } = this.#modules
+    const isUseful = (log: string): boolean => {
+      const stable = stableIn(ledger, log)
+      const newest = stable.at(-1)?.height ?? 0
+      const open = attestedIn(ledger, log, this.#organization).filter(({ height }) => height > newest)
+      return [...stable, ...open].some((it) => it.root === root)
+    }
+    return this.#listed().some((it) => it.root === root) && !this.#logs.some(isUseful)
   }
 
   /** Returns the stable checkpoints that this replica has attested, newest first within each log. */
@@ -239,12 +272,14 @@ export class CheckpointStore implements CheckpointFiles, CheckpointSource {
     return chunk instanceof Uint8Array
   }
 
-  async #namesOf(root: Digest): Promise<readonly Digest[]> {
+  async #namesOf(root: Digest): Promise<ChunkNames> {
     const bytes = await this.#readOrRepair(root, root)
-    const index = (bytes && decodeHead(bytes, this.#chunkBytes))?.index ?? []
-    const pages: Digest[][] = []
-    for (const name of index) pages.push(decodeNames((await this.#readOrRepair(root, name)) ?? new Uint8Array()))
-    return [root, ...index, ...pages.flat()]
+    const index = bytes && decodeHead(bytes, this.#chunkBytes)?.index
+    if (index === undefined) return { names: [root], isComplete: false }
+    const pages: (Uint8Array | undefined)[] = []
+    for (const name of index) pages.push(await this.#readOrRepair(root, name))
+    const names = [root, ...index, ...pages.flatMap((page) => (page === undefined ? [] : decodeNames(page)))]
+    return { names, isComplete: !pages.includes(undefined) }
   }
 
   /** Reads a chunk. If it is damaged, its checkpoint is repaired in the background. */

@@ -1,4 +1,5 @@
 import { randomUUID, subtle } from 'node:crypto'
+import { existsSync } from 'node:fs'
 import { type FileHandle, mkdir, open, readdir, rename, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { toHex } from '../../../../base/bytes.ts'
@@ -47,7 +48,7 @@ export interface ChunkFile {
 }
 
 /**
- * A folder of files that are named by their SHA-256. It is created by the first write, and never blocks the main thread.
+ * A folder of files that are named by their SHA-256. It is created by the first write. Only `has` blocks the main thread.
  *
  * Invariant: a file gets its name only once its contents are durable.
  */
@@ -61,6 +62,10 @@ export class ChunkFolder {
     this.#path = path
     this.#disk = disk
     this.#freeBytesMin = freeBytesMin + CHECKPOINT_MARGIN_BYTES
+  }
+
+  has(name: Digest): boolean {
+    return existsSync(join(this.#path, name))
   }
 
   /**

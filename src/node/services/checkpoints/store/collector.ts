@@ -15,6 +15,12 @@ export const LINGER_MS = 600_000
 /** Maximum number of checkpoints that are kept only for `LINGER_MS`. */
 const LINGERING_MAX = 4
 
+/** The names of a checkpoint's chunks, as far as its head and its index can be read. */
+export interface ChunkNames {
+  readonly names: readonly Digest[]
+  readonly isComplete: boolean
+}
+
 export interface CollectorModules {
   readonly clock: Clock
   readonly folder: ChunkFolder
@@ -23,8 +29,9 @@ export interface CollectorModules {
   readonly listed: () => readonly Digest[]
   /** Returns whether the ledger is known to be up to date. */
   readonly isCurrent: () => boolean
-  /** Returns the names of a checkpoint's chunks, as far as its index is on disk. */
-  readonly namesOf: (root: Digest) => Promise<readonly Digest[]>
+  /** Returns whether no service will ever load a checkpoint, so that it is not worth repairing. */
+  readonly isSuperseded: (root: Digest) => boolean
+  readonly namesOf: (root: Digest) => Promise<ChunkNames>
 }
 
 /** Protects chunks from deletion. Await it before looking for their files. */
@@ -35,6 +42,7 @@ export type Pin = (names: Iterable<Digest>) => Promise<void>
  *
  * Invariants:
  * - A sweep spares every chunk that was pinned at any time during that sweep.
+ * - If a checkpoint's list of chunks cannot be read, a sweep spares every file that may be on that list.
  * - At most one sweep runs, and none after `close`.
  */
 export class Collector {
@@ -49,6 +57,10 @@ export class Collector {
   #sweeping: Promise<void> | undefined
   /** The roots that the last sweep kept, or `undefined` if there may be other garbage. */
   #swept: string | undefined
+  /** The files that the last sweep kept for each root, or `undefined` before the first. */
+  #kept: ReadonlyMap<Digest, readonly Digest[]> | undefined
+  /** The roots that were saved, fetched or served since the last sweep began. */
+  readonly #stored = new Set<Digest>()
   /** A ledger that was restored or removed does not list the newest checkpoints until it has caught up. */
   #mayCollect = false
   #cancelTimer: (() => void) | undefined
@@ -89,6 +101,7 @@ export class Collector {
   hold(root: Digest): () => void {
     const hold = { root }
     this.#holds.add(hold)
+    this.#stored.add(root)
     return () => void this.#holds.delete(hold)
   }
 
@@ -127,7 +140,7 @@ export class Collector {
   }
 
   async #sweep(): Promise<void> {
-    const { folder, isCurrent, namesOf } = this.#modules
+    const { folder, isCurrent } = this.#modules
     if (this.#isClosed) return
     this.#mayCollect ||= isCurrent()
     if (!this.#mayCollect) return
@@ -136,14 +149,33 @@ export class Collector {
     this.#swept = roots.join()
     const spared = new Set([...this.#pins].flatMap((pinned) => [...pinned]))
     this.#spared = spared
-    const needed = new Set<Digest>()
-    for (const root of roots) for (const name of await namesOf(root)) needed.add(name)
-    for (const file of await folder.list()) {
+    const stored = [...this.#stored]
+    const files = await folder.list()
+    const present = files.map(({ name }) => name)
+    const kept = new Map<Digest, readonly Digest[]>()
+    for (const root of roots) kept.set(root, await this.#filesOf(root, present))
+    this.#kept = kept
+    for (const root of stored) this.#stored.delete(root)
+    const needed = new Set([...kept.values()].flat())
+    for (const file of files) {
       if (this.#isClosed) return
       if (spared.has(file.name) || (needed.has(file.name) && !file.isTemporary)) continue
       const removing = folder.remove(file)
       this.#removing = removing.catch(() => undefined)
       await removing
     }
+  }
+
+  /** Returns the files that belong to a checkpoint, or may. */
+  async #filesOf(root: Digest, present: readonly Digest[]): Promise<readonly Digest[]> {
+    const { isSuperseded, namesOf } = this.#modules
+    const { names, isComplete } = await namesOf(root)
+    if (isComplete || isSuperseded(root)) return names
+    if (this.#stored.has(root)) return present
+    // Later files belong to other checkpoints, so damage that nobody repairs does not fill the disk.
+    const earlier = this.#kept?.get(root)
+    if (earlier !== undefined) return [...new Set([...earlier, ...names])]
+    // If a checkpoint is new and has no head here, this replica has not stored any of it.
+    return this.#kept === undefined || present.includes(root) ? present : names
   }
 }
