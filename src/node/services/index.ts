@@ -1,6 +1,7 @@
 /** Replicated services, with their checkpoints and their replies to remote clients. */
 
 export { CHECKPOINTS_FOLDER, CheckpointStore } from './checkpoints/store/checkpoint-store.ts'
+export { type CopiedCheckpoint, copyCheckpoints, stableCheckpointsOf } from './checkpoints/store/copy.ts'
 export type { ServiceModules } from './modules.ts'
 export { encodeLogNotes, holdsOf, type LogNotes, readLogNotes } from './registry/log-notes.ts'
 export { LogRegistry } from './registry/log-registry.ts'
