@@ -2,6 +2,7 @@
 
 export { advance, refuseStop, switchesOnTheWay } from './advance.ts'
 export { auditLedger, progress, type Report } from './audit-ledger.ts'
+export { hasWhole } from './backup/checkpoints.ts'
 export { BACKUP } from './backup/files.ts'
 export { writeBackup } from './backup/folder.ts'
 export { checkCopy, copyArchive, copyGateway, GATEWAY_FILES, restoreGateway } from './backup/gateway.ts'

@@ -5,7 +5,7 @@ export { configuredRuntime, openConfiguredLedger, openStoredLedger, withLedgerCo
 export { openDivergenceStore } from './divergence-store.ts'
 export { format2GenesisHash } from './format-2-genesis.ts'
 export { genesisBlock, genesisHashOption } from './genesis-block.ts'
-export { backUpLedger } from './ledger-backup.ts'
+export { backUpLedger, readLedgerCopy } from './ledger-backup.ts'
 export { reserveBytesOf } from './log-reserve-size.ts'
 export { addedVersions, hasContractsOf, missingContractsText, noteContracts, noted } from './missing-contracts.ts'
 export { beginRun, type Run, readRunNote, refuseUnreadable } from './run-note.ts'

@@ -3,6 +3,7 @@ import { readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { EtalonError } from '../../../base/errors.ts'
 import { errorCode } from '../../../base/thrown.ts'
+import type { CopiedCheckpoint } from '../../../node/services/index.ts'
 import { portablePath } from '../../../platform/files.ts'
 import { createPrivateFolder, writeNewSynced } from '../../../platform/private-files.ts'
 import { readBinaryFile } from '../../../platform/whole-file.ts'
@@ -18,6 +19,8 @@ export const BACKUP = {
   /** The marker file, which records that the key may have voted, so that a restored replica abstains. */
   marker: 'keys.json.used',
   ledger: 'ledger',
+  /** The chunks of the stable checkpoints. Absent if there are none. */
+  checkpoints: 'checkpoints',
 } as const
 
 /** Describes a backup and all its files. */
@@ -34,6 +37,8 @@ export interface Manifest {
    * from release 0.1.0.
    */
   readonly contracts?: readonly ContractVersion[]
+  /** The stable checkpoints that the ledger lists, and whether the backup has each. Absent before release 0.11.0. */
+  readonly checkpoints?: readonly CopiedCheckpoint[]
   readonly files: readonly BackupFile[]
 }
 

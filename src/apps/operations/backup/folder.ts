@@ -35,7 +35,8 @@ export async function writeBackup<Head extends object>(
     const files = describeFiles(attempt)
     // A later attempt deletes this file before any other, so `r+` fails if the copy may have lost files.
     writeFileSync(manifest, `${JSON.stringify({ ...head, files }, undefined, 2)}\n`, { flag: 'r+', flush: true })
-    for (const name of [...names, BACKUP.manifest]) {
+    const created = names.filter((name) => name !== BACKUP.checkpoints || existsSync(join(attempt, name)))
+    for (const name of [...created, BACKUP.manifest]) {
       renameSync(join(attempt, name), join(folder, name))
       moved.unshift(name)
       syncFolderIfPossible(join(folder, name))

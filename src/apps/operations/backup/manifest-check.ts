@@ -5,9 +5,6 @@ import { parseJson } from '../../../base/file-json.ts'
 import { readTextFile } from '../../../platform/whole-file.ts'
 import { BACKUP, type Manifest, wrongFiles } from './files.ts'
 
-/** Maximum size of a backup's manifest, which lists every file. */
-const MANIFEST_BYTES_MAX = 2 ** 28
-
 export interface BackupDamage {
   readonly error: EtalonError
   /** The height of the newest block that a replica's backup should have, if the manifest can be read. */
@@ -25,7 +22,7 @@ export function backupDamage(folder: string, within = ''): BackupDamage | undefi
   if (has('starts')) return undefined
   const path = join(folder, BACKUP.manifest)
   if (!has(BACKUP.manifest)) return undefined
-  const manifest = parseJson(readTextFile(path, MANIFEST_BYTES_MAX)) as Partial<Manifest> | null | undefined
+  const manifest = parseJson(readTextFile(path)) as Partial<Manifest> | null | undefined
   if (!Array.isArray(manifest?.files)) return { error: damaged(`${path} is not a backup manifest`) }
   const [first, ...others] = wrongFiles(folder, manifest.files, [], within)
   if (first === undefined) return undefined

@@ -5,26 +5,28 @@ import { parseJson } from '../../../base/file-json.ts'
 import type { NodeConfig } from '../../../node/config/index.ts'
 import { networkOf } from '../../../node/config/index.ts'
 import { keyFileOf, markerOf } from '../../../node/identity/index.ts'
-import { backUpLedger, noteContracts, noted } from '../../../node/storage/index.ts'
+import { CHECKPOINTS_FOLDER, type CopiedCheckpoint, copyCheckpoints } from '../../../node/services/index.ts'
+import { noteContracts, noted } from '../../../node/storage/index.ts'
 import { createPrivateFolder } from '../../../platform/private-files.ts'
 import { replaceFile } from '../../../platform/replace-file.ts'
 import { FILE_BYTES_MAX, readTextFile } from '../../../platform/whole-file.ts'
-import type { HeightRanges } from '../../../protocol/types/index.ts'
 import { installLedger, refuseData, withLedger } from '../stopped-ledger.ts'
+import { copyData } from './checkpoints.ts'
 import { BACKUP, checkFiles, copyFolder, copySecret, type Manifest } from './files.ts'
 
 /** The files and folders that `copyReplica` creates. */
-export const REPLICA_FILES = [BACKUP.ledger, BACKUP.keys, BACKUP.marker]
+export const REPLICA_FILES = [BACKUP.ledger, BACKUP.checkpoints, BACKUP.keys, BACKUP.marker]
 
 /**
  * Backs up a replica, even while it is running.
+ * @param onDamage gets a clause for each damaged part
  * @throws EtalonError `keys/unreadable`, and the errors of `backUpLedger`
  */
 export async function copyReplica(
   config: NodeConfig,
   out: string,
-  onDamage: (blocks: HeightRanges) => void,
-): Promise<Omit<Manifest, 'files'>> {
+  onDamage: (problem: string) => void,
+): Promise<Required<Omit<Manifest, 'files'>>> {
   const keys = keyFileOf(config)
   const marker = markerOf({ keys })
   if (!existsSync(marker)) {
@@ -32,8 +34,8 @@ export async function copyReplica(
       remedy: 'Start the replica once, which creates the file, then repeat the backup.',
     })
   }
-  const tip = await backUpLedger(config, join(out, BACKUP.ledger))
-  if (tip.damaged.length > 0) onDamage(tip.damaged)
+  const { tip, checkpoints, damage } = await copyData(config, out)
+  for (const problem of damage) onDamage(problem)
   // Copy the keys after the ledger, so that they include the key for every view in the copied ledger.
   copySecret(keys, join(out, BACKUP.keys))
   copySecret(marker, join(out, BACKUP.marker))
@@ -45,14 +47,19 @@ export async function copyReplica(
     hash: tip.hash,
     time: new Date().toISOString(),
     contracts: noted(config.data),
+    checkpoints,
   }
 }
 
-/** Restores a backup into an empty data folder. `kept` is true if an existing key file was left in place. */
-export async function restoreReplica(
-  folder: string,
-  config: NodeConfig,
-): Promise<Manifest & { readonly kept: boolean }> {
+interface Restored extends Manifest {
+  /** The stable checkpoints that the ledger lists, and whether the data folder now has each. */
+  readonly checkpoints: readonly CopiedCheckpoint[]
+  /** Whether an existing key file was left in place. */
+  readonly kept: boolean
+}
+
+/** Restores a backup into an empty data folder. The ledger arrives last, so an interrupted restore can be repeated. */
+export async function restoreReplica(folder: string, config: NodeConfig): Promise<Restored> {
   const manifest = readManifest(folder)
   checkOwner(manifest, config)
   await refuseData(config)
@@ -61,8 +68,10 @@ export async function restoreReplica(
     copyFolder(join(folder, BACKUP.ledger), join(partial.data, 'ledger'))
     noteContracts(partial.data, manifest.contracts ?? [])
     // Opening the ledger checks its network and its newest blocks.
-    await withLedger(partial, () => undefined)
-    return { ...manifest, kept: restoreKeys(folder, config) }
+    const checkpoints = await withLedger(partial, (ledger) =>
+      copyCheckpoints(ledger, join(folder, BACKUP.checkpoints), join(config.data, CHECKPOINTS_FOLDER)),
+    )
+    return { ...manifest, checkpoints, kept: restoreKeys(folder, config) }
   })
 }
 
