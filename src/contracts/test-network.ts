@@ -1,57 +1,29 @@
 import { assert } from '../base/assert.ts'
-import { compareUtf8, fromUtf8, toHex, utf8 } from '../base/bytes.ts'
+import { fromUtf8, toHex, utf8 } from '../base/bytes.ts'
 import { nobleSuite } from '../base/crypto/noble.ts'
 import { EtalonError } from '../base/errors.ts'
-import { DEVELOPMENT_ORGANIZATIONS } from '../metrology/rules/development-organizations.ts'
-import { DEFAULT_PARAMETERS, networkIdOf } from '../protocol/codec/genesis.ts'
+import { DEFAULT_PARAMETERS } from '../protocol/codec/genesis.ts'
 import { argumentsText } from '../protocol/codec/nesting.ts'
-import {
-  decodeTransaction,
-  encodeTransaction,
-  encodeTransactionBody,
-  isRefused,
-} from '../protocol/codec/transaction.ts'
-import type { StateChange } from '../protocol/ports.ts'
-import type {
-  Authentication,
-  Genesis,
-  Height,
-  Member,
-  Receipt,
-  Role,
-  TimeMs,
-  Transaction,
-} from '../protocol/types/index.ts'
+import type { Height, Receipt, TimeMs, Transaction } from '../protocol/types/index.ts'
 import { BUILT_IN_CONTRACTS, runtimeWith } from './built-in.ts'
 import { readCodeFile } from './code/code-file.ts'
 import { Deployments } from './code/deployments.ts'
 import { uploadCalls } from './code/store.ts'
+import { MemoryState } from './debug/memory-state.ts'
 import { ObservedDeployments } from './debug/observed-deployments.ts'
 import { type DebugOptions, Observer } from './debug/observer.ts'
+import type { TestArguments, TestMethod } from './debug/test-calls.ts'
+import { genesisOf, type TestCaller, type TestGenesisOptions, TestMembers } from './debug/test-genesis.ts'
 import type { RefusalInfo } from './engine/callers.ts'
 import { faultAdvice } from './engine/canonical.ts'
 import type { Contract, Json } from './engine/contract.ts'
 import type { Runtime, RuntimeOptions, Warning } from './engine/interface.ts'
-import { newestVersions } from './engine/next-version.ts'
 import { assertNotAsync } from './engine/promises.ts'
-import type { QueryReader } from './engine/query-context.ts'
 import { SandboxFault } from './sandbox/faults.ts'
-import { refuseTakenNames, warningText } from './taken-names.ts'
+import { warningText } from './taken-names.ts'
 
 /** Options for {@link TestNetwork}. */
-export interface TestNetworkOptions extends DebugOptions {
-  /**
-   * The network's organizations, each with a replica and therefore a vote. Defaults to those of `etalon up`: `nmi`,
-   * `notified`, `maker` and `utility`.
-   */
-  readonly organizations?: readonly { readonly id: string; readonly roles: readonly Role[] }[]
-  /** The initial time. Defaults to the start of 2026 (UTC). */
-  readonly timeMs?: TimeMs
-  /**
-   * The initial version of each contract, keyed by name. Defaults to the newest. `null` leaves a contract that has
-   * `byVotes` out of the genesis, so that it must be added by vote.
-   */
-  readonly versions?: Readonly<Record<string, string | null>>
+export interface TestNetworkOptions extends TestGenesisOptions, DebugOptions {
   /**
    * Runs each call to a trusted module several times, and fails it with `runtime/contract-fault` if its outcome depends
    * on a clock, random numbers or state outside the ledger. Built-in and deployed contracts are not checked. Default:
@@ -61,15 +33,6 @@ export interface TestNetworkOptions extends DebugOptions {
   /** Called for likely mistakes in a contract. By default, they are logged to the console. */
   readonly onWarning?: (warning: Warning) => void
 }
-
-/**
- * Who makes a test call: an organization id (its admin signs), an organization's member of a given kind (who signs), or
- * a client that the organization's replica vouches for.
- */
-export type TestCaller =
-  | string
-  | { readonly organization: string; readonly kind: Member['kind'] }
-  | { readonly organization: string; readonly client: string }
 
 /** The receipt that a client gets, without its proof. */
 export interface TestReceipt extends Pick<Receipt, 'transaction' | 'status' | 'code' | 'detail'> {
@@ -87,8 +50,6 @@ export interface TestReceipt extends Pick<Receipt, 'transaction' | 'status' | 'c
   readonly fuel?: number
 }
 
-const START_MS = 1_767_225_600_000
-const KINDS: readonly Member['kind'][] = ['admin', 'operator', 'client']
 const { sha256 } = nobleSuite
 
 /**
@@ -99,11 +60,10 @@ const { sha256 } = nobleSuite
  * const { status, result, events } = network.submit('maker', 'weights', 'register', { id: 'kg-7' })
  * const weight = await network.query('weights', 'weight', { id: 'kg-7' })
  */
-export class TestNetwork {
+export class TestNetwork<const C extends readonly (Contract | string)[] = readonly (Contract | string)[]> {
   readonly #runtime: Runtime
   readonly #observer: Observer
-  readonly #networkId: Uint8Array
-  readonly #founders: readonly string[]
+  readonly #members: TestMembers
   readonly #state = new MemoryState()
   #height: Height = 0
   #timeMs: TimeMs
@@ -116,15 +76,14 @@ export class TestNetwork {
    *   treated as the contents of a file from `etalon code build`, and is deployed.
    * @throws AssertionFailed if a contract definition violates a rule of `Contract`
    */
-  constructor(contracts: readonly (Contract | string)[], options: TestNetworkOptions = {}) {
+  constructor(contracts: C, options: TestNetworkOptions = {}) {
     const modules = contracts.filter((contract) => typeof contract !== 'string')
     for (const contract of modules) assertNotAsync(contract)
     const all = [...BUILT_IN_CONTRACTS, ...modules]
     const genesis = genesisOf(all, options)
     this.#timeMs = genesis.createdMs
     this.#state.timeMs = genesis.createdMs
-    this.#networkId = networkIdOf(sha256, genesis)
-    this.#founders = genesis.organizations.map(({ id }) => id)
+    this.#members = new TestMembers(genesis)
     this.#observer = new Observer(options)
     const runtimeOptions: RuntimeOptions = {
       contracts: all,
@@ -157,17 +116,17 @@ export class TestNetwork {
       throw new EtalonError('code/invalid', `the text is no built contract: ${problem}`)
     }
     const govern = (organization: string, method: string, args: unknown): Record<string, Json> => {
-      const receipt = this.submit(organization, 'governance', method, args)
+      const receipt = this.#submit(organization, 'governance', method, args)
       if (receipt.status === 'refused') throw this.#errorOf(receipt)
       return receipt.result as Record<string, Json>
     }
-    const [proposer = ''] = this.#founders
+    const [proposer = ''] = this.#members.founders
     const { name: contract, version } = declaration
     const code = toHex(sha256(utf8(file)))
     for (const part of uploadCalls(file, code)) govern(proposer, 'upload', part)
     const changes = [{ kind: 'code', contract, version, code }]
     const { proposal } = govern(proposer, 'propose', { title: contract, changes, expiresMs: this.#timeMs + 1 })
-    for (const voter of this.#founders) {
+    for (const voter of this.#members.founders) {
       if (govern(voter, 'vote', { proposal, approve: true }).status !== 'open') break
     }
     // Execute an empty block, because the contract gets its initial state in the first block after its approval.
@@ -200,13 +159,24 @@ export class TestNetwork {
 
   /**
    * Executes a call. As with `EtalonClient.submit`, a call that the contract refuses returns a receipt with status
-   * `refused`.
+   * `refused`. The compiler checks the method and the arguments of built-in contracts, and of those from
+   * `defineContract`. To test invalid arguments, pass them `as unknown`.
    * @throws EtalonError if a replica would reject the transaction, for example because of its arguments or the caller's
    *   roles
    */
-  submit(caller: TestCaller, contract: string, method: string, args: unknown): TestReceipt {
+  submit<N extends string, M extends string, const A>(
+    caller: TestCaller,
+    contract: N,
+    method: TestMethod<C[number], N, M>,
+    args: TestArguments<C[number], N, M, A>,
+  ): TestReceipt {
+    return this.#submit(caller, contract, method, args)
+  }
+
+  #submit(caller: TestCaller, contract: string, method: string, args: unknown): TestReceipt {
     const block = { height: this.#height + 1, timeMs: this.#timeMs }
-    const transaction = this.#transactionOf(caller, contract, method, args)
+    const call = { contract, method, args: utf8(argumentsText(args)), validUntilMs: this.#timeMs }
+    const transaction = this.#members.transactionOf(caller, call, String(this.#height))
     const rejection = this.#runtime.admit(transaction, this.#state, block.height)
     if (rejection !== undefined) throw this.#errorOf(rejection)
     if (this.#runtime.inForce(block.height, this.#state).costOf(transaction) > DEFAULT_PARAMETERS.proposalCostMax)
@@ -235,31 +205,6 @@ export class TestNetwork {
     return transmitted(answer.value) as T
   }
 
-  /** Encodes and decodes a call, so that the limits of a real transaction apply. */
-  #transactionOf(caller: TestCaller, contract: string, method: string, args: unknown): Transaction {
-    const who = typeof caller === 'string' ? ({ organization: caller, kind: 'admin' } as const) : caller
-    const { organization } = who
-    if ('kind' in who && !this.#founders.includes(organization)) {
-      const remedy = `Call as one of ${this.#founders.join(', ')}, or pass the option \`organizations\`.`
-      throw EtalonError.reported('identity/unknown-key', `the test network has no keys of ${organization}`, remedy)
-    }
-    const authentication: Authentication =
-      'client' in who ? { mode: 'vouched', client: who.client } : { mode: 'signed', ...keyOf(organization, who.kind) }
-    const body = encodeTransactionBody(this.#networkId, {
-      organization,
-      authentication,
-      contract,
-      method,
-      args: utf8(argumentsText(args)),
-      validUntilMs: this.#timeMs,
-      nonce: sha256(utf8(String(this.#height))),
-    })
-    const signature = new Uint8Array('client' in who ? 0 : 64)
-    const transaction = decodeTransaction({ networkId: this.#networkId, sha256 }, encodeTransaction(body, signature))
-    if (isRefused(transaction)) throw new EtalonError(transaction.refused, transaction.detail)
-    return transaction
-  }
-
   #faultOf({ code }: RefusalInfo): Error | undefined {
     return code === 'runtime/contract-fault' ? this.#fault : undefined
   }
@@ -280,79 +225,3 @@ const parsed = (bytes: Uint8Array): Json => JSON.parse(fromUtf8(bytes) as string
 
 /** Round-trips a value through JSON, as a real connection would. */
 const transmitted = (value: unknown): unknown => JSON.parse(argumentsText(value))
-
-/** Derives a placeholder public key. The test network does not verify signatures, so any 32 bytes will do. */
-const keyOf = (organization: string, holder: string): Pick<Member, 'keyType' | 'publicKey'> => ({
-  keyType: 'ed25519',
-  publicKey: toHex(sha256(utf8(`${organization} ${holder}`))),
-})
-
-function genesisOf(contracts: readonly Contract[], options: TestNetworkOptions): Genesis {
-  const { organizations = DEVELOPMENT_ORGANIZATIONS, timeMs = START_MS, versions } = options
-  // Other taken names only cause a warning, so that the contracts of a network that was founded with one can be tested.
-  const identities = contracts.filter(({ name }) => name === 'identity')
-  refuseTakenNames(identities, BUILT_IN_CONTRACTS)
-  const newest = newestVersions(contracts).toSorted((a, b) => (a.name < b.name ? -1 : 1))
-  const named = Object.entries({ ...Object.fromEntries(newest.map((it) => [it.name, it.version])), ...versions })
-  return {
-    format: 'etalon-genesis-1',
-    network: 'test',
-    createdMs: timeMs,
-    organizations: organizations.map((organization) => ({
-      name: organization.id,
-      ...organization,
-      members: KINDS.map((kind) => ({ name: kind, kind, ...keyOf(organization.id, kind) })),
-    })),
-    replicas: organizations.map(({ id: organization }, id) => ({
-      id,
-      organization,
-      consensusKey: keyOf(organization, 'replica').publicKey,
-      peerId: organization,
-      addresses: [],
-    })),
-    parameters: DEFAULT_PARAMETERS,
-    contracts: Object.fromEntries(named.filter((entry): entry is [string, string] => entry[1] !== null)),
-  }
-}
-
-class MemoryState implements QueryReader {
-  /** Time of the last block. */
-  timeMs: TimeMs = 0
-  #values: Map<string, Uint8Array>
-  /**
-   * Set when a query pins the map, so that the next change copies the map instead of modifying what the query reads.
-   */
-  #isShared = false
-
-  constructor(values: Map<string, Uint8Array> = new Map()) {
-    this.#values = values
-  }
-
-  tip(): { readonly header: { readonly timeMs: TimeMs } } {
-    return { header: { timeMs: this.timeMs } }
-  }
-
-  pin(): QueryReader & { release(): void } {
-    this.#isShared = true
-    return Object.assign(new MemoryState(this.#values), { release: () => undefined })
-  }
-
-  apply(changes: readonly StateChange[]): void {
-    if (this.#isShared) this.#values = new Map(this.#values)
-    this.#isShared = false
-    for (const { key, value } of changes) {
-      if (value === undefined) this.#values.delete(key)
-      else this.#values.set(key, value)
-    }
-  }
-
-  get(key: string): Uint8Array | undefined {
-    return this.#values.get(key)
-  }
-
-  list(prefix: string, limit: number, after = ''): ReturnType<QueryReader['list']> {
-    const entries = [...this.#values].filter(([key]) => key.startsWith(prefix) && compareUtf8(key, after) > 0)
-    const first = entries.toSorted(([a], [b]) => compareUtf8(a, b)).slice(0, Math.max(limit, 0))
-    return Promise.resolve(first.map(([key, value]) => ({ key, value })))
-  }
-}
