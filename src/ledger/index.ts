@@ -1,3 +1,4 @@
+export { isPlaceholder, placeholderOf } from './blocks/placeholder.ts'
 export { linkedCopy } from './copy/linked-copy.ts'
 export { copyLiveLedger } from './copy/live-copy.ts'
 export { isFailedCompaction } from './corrupt.ts'

@@ -1,21 +1,23 @@
 import { assert } from '../base/assert.ts'
 import { EMPTY_HASH } from '../base/crypto/sparse-merkle.ts'
 import type { CryptoSuite } from '../base/crypto/suite.ts'
-import { isDamage } from '../base/damage.ts'
+import { isDamage, unlessDamaged } from '../base/damage.ts'
 import { EtalonError } from '../base/errors.ts'
 import { isCertificateOf } from '../protocol/chain/index.ts'
-import type { Logger, StateChange } from '../protocol/ports.ts'
+import type { Logger, StateChange, StateReader } from '../protocol/ports.ts'
 import type { Digest, Height, SealedHeader } from '../protocol/types/index.ts'
 import { BlockStore, missing, putRow, type Tip } from './blocks/block-store.ts'
 import { Extent } from './blocks/extent.ts'
+import { isPlaceholder, parentHashOf } from './blocks/placeholder.ts'
 import { openCopy } from './copy/linked-copy.ts'
 import { corrupt } from './corrupt.ts'
 import type { DamageMarks } from './damage/marks.ts'
-import { metaKey } from './keyspaces.ts'
+import { metaKey, stateKey } from './keyspaces.ts'
 import { LevelLedger } from './ledger.ts'
 import { formatRow, readFormat, refuseOlderFolder } from './ledger-format.ts'
 import { type Database, SYNCED } from './level/database.ts'
 import { lockLedger } from './level/open-database.ts'
+import { readRow } from './level/rows.ts'
 import { type Databases, type LedgerLocation, reading, type Storage, storageOf } from './level/storage.ts'
 import type { StoreLock } from './level/store-lock.ts'
 import { finishAdoption, interruptedAdoption } from './snapshots/adopt-snapshot.ts'
@@ -44,6 +46,11 @@ export type LedgerOptions = LedgerLocation & {
    * difference.
    */
   readonly anyContracts?: boolean
+  /**
+   * Returns whether the contracts behind `genesis` are those of the newest block. If so, `genesis` replaces a
+   * placeholder for block 0.
+   */
+  readonly fitsTip?: (tip: SealedHeader, state: StateReader) => boolean
   readonly suite: Pick<CryptoSuite, 'sha256'>
   readonly logger?: Logger
   /** Cache size for the state tree's pages, in bytes. Default: 48 MiB. */
@@ -141,6 +148,7 @@ async function openIn(databases: Databases, storage: Storage, options: LedgerOpt
     await writing(finishAdoption(databases, sha256, interrupted, indexSizes))
   }
   const blocks = new BlockStore(databases, sha256)
+  if (isPlaceholder(blocks.header(0))) await writing(replacePlaceholder(databases, blocks, options))
   const first = blocks.header(0)
   if (first === undefined) throw missing('header', 0)
   const expected = genesis === 'stored' ? first : genesis.sealed
@@ -212,6 +220,21 @@ async function createGenesis(
   await batch.write(SYNCED)
 }
 
+/** Stores the real block 0, unless the ledger shows that it is another one. */
+async function replacePlaceholder(databases: Databases, blocks: BlockStore, options: LedgerOptions): Promise<void> {
+  const { genesis, fitsTip } = options
+  if (genesis === 'stored' || fitsTip === undefined) return
+  const { height } = await storedTip(blocks)
+  if (height === 0) return await createGenesis(databases, genesis, options)
+  const tip = blocks.header(height)
+  if (tip === undefined) throw missing('header', height)
+  const named = unlessDamaged(() => blocks.header(1))?.header.previous ?? genesis.sealed.hash
+  if (named !== genesis.sealed.hash || !fitsTip(tip, { get: (key) => readRow(databases.main, stateKey(key)) })) return
+  const batch = databases.main.batch()
+  blocks.putHeader(batch, genesis.sealed)
+  await batch.write(SYNCED)
+}
+
 async function storedTip(blocks: BlockStore): Promise<Tip> {
   const tip = blocks.tip()
   if (tip === undefined) throw corrupt('the meta row "tip" is missing.')
@@ -235,13 +258,13 @@ function checkTail(
   let sealed: SealedHeader | undefined
   const lowest = oldest > 1 ? oldest : 0
   for (let height = Math.max(lowest, tip.height - TAIL_BLOCKS + 1); height <= tip.height; height++) {
-    const check = checkBlock(blocks, sha256, height, sealed?.hash)
+    const check = checkBlock(blocks, sha256, height, parentHashOf(sealed))
     const [problem] = check.problems
     if (problem !== undefined) {
       const error = problemError(problem)
       const isOfContent =
         problem.code === 'ledger/corrupt' &&
-        checkBlock(blocks, sha256, height, sealed?.hash, true).problems.length === 0
+        checkBlock(blocks, sha256, height, parentHashOf(sealed), true).problems.length === 0
       if (!isOfContent) throw error
       marks.markBlock(height, error.message)
     }

@@ -26,7 +26,7 @@ let stable: ReturnType<typeof stableIn>
 function listOn(node) {
   const state = { rows: [] as string[], loads: 0 }
   const replicated = node.replicate(stock, {
-    apply: ({ commands }) => commands.map(({ bytes }) => void state.rows.push(Buffer.from(bytes).toString())),
+    apply: ({ commands }) => commands.map(({ bytes }) => state.rows.push(Buffer.from(bytes).toString())),
     save: () => Buffer.from(JSON.stringify(state.rows)),
     async load(bytes) {
       state.rows = JSON.parse((await buffer(bytes)).toString())

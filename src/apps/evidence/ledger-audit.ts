@@ -186,16 +186,16 @@ export class LedgerAudit {
     const timeMs = Math.max(this.#timeMs, opened.timestampMs)
     this.#timeMs = timeMs
     if (header.timeMs !== timeMs) return `the time is ${header.timeMs}, not ${timeMs}`
-    if (inUse === undefined) return undefined
-    const blind = this.#blindUntilMs !== undefined && timeMs <= this.#blindUntilMs
+    // Without the methods' costs, the audit cannot tell which transactions did not fit into the block.
+    const blind = inUse === undefined || (this.#blindUntilMs !== undefined && timeMs <= this.#blindUntilMs)
     const candidates = blind ? receipted(opened.transactions, receipts) : opened.transactions
     const inForce = this.#views.at(header.height)
-    const transactions = this.#select(candidates, timeMs, inForce.bounds, inUse)
+    const transactions = this.#select(candidates, timeMs, inForce.bounds, inUse ?? { costOf: () => 0 })
     const root = toHex(transactionTree(sha256, transactions).root)
     if (root !== header.transactionRoot) return `the transactions have root ${root}, not ${header.transactionRoot}`
     const differs = transactions.findIndex(({ id }, i) => receiptOf(receipts[i]) !== id)
     if (differs >= 0) return `receipt ${differs} does not belong to transaction ${transactions[differs]?.id}`
-    if (this.#blindUntilMs !== undefined) return undefined
+    if (inUse === undefined || this.#blindUntilMs !== undefined) return undefined
     return { header, transactions, receipts, inForce }
   }
 
@@ -268,7 +268,7 @@ export class LedgerAudit {
     candidates: readonly Transaction[],
     timeMs: TimeMs,
     { costMax }: ProposalBounds,
-    { costOf }: ContractsInForce,
+    { costOf }: Pick<ContractsInForce, 'costOf'>,
   ): readonly Transaction[] {
     for (const [id, validUntilMs] of this.#seen) if (validUntilMs < timeMs) this.#seen.delete(id)
     const { transactions } = selectTransactions(candidates, {

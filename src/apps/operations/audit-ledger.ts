@@ -1,6 +1,6 @@
 import { nativeSuite } from '../../base/crypto/native.ts'
 import { EtalonError } from '../../base/errors.ts'
-import type { Runtime } from '../../contracts/index.ts'
+import type { Contract, Runtime } from '../../contracts/index.ts'
 import { SandboxFailed } from '../../contracts/sandbox/faults.ts'
 import { type LedgerReport, linkedCopy, type VerifyProgress, verifyLedger } from '../../ledger/index.ts'
 import { loadContracts, verifyWorkersDefault } from '../../node/config/index.ts'
@@ -9,7 +9,9 @@ import {
   configuredRuntime,
   genesisBlock,
   hasContractsOf,
+  lacksCustomContracts,
   missingContractsText,
+  partialRuntime,
   withLedgerCopy,
 } from '../../node/storage/index.ts'
 import { WorkerPool } from '../../node/workers/index.ts'
@@ -27,6 +29,11 @@ export interface Report extends Omit<LedgerReport, 'problems'> {
   readonly replayed: boolean
   /** Number of results from measuring programs, which a replay cannot recompute. Present only after a replay. */
   readonly attestedResults?: number
+  /**
+   * Set if a custom contract's module is missing. Without its methods' costs, nothing shows whether a block was right to
+   * skip a transaction.
+   */
+  readonly withoutModules?: true
 }
 
 /** Verifies a stopped replica's whole ledger. @param replay whether to also re-execute its transactions */
@@ -35,7 +42,9 @@ export async function auditLedger(
   replay: boolean,
   say: Say,
 ): Promise<Report & { readonly witness: LogWitness }> {
-  const runtime = await configuredRuntime({ genesisDocument: genesis, contracts: modules })
+  const runtime = replay
+    ? await configuredRuntime({ genesisDocument: genesis, contracts: modules })
+    : partialRuntime(genesis, await availableContracts(modules, say))
   const { sealed } = genesisBlock(genesis, runtime)
   const audit = new LedgerAudit(genesis, sealed.hash, runtime, replay)
   say(`checking ${path}`)
@@ -63,20 +72,30 @@ export async function auditLedger(
     .finally(() => stages?.workers.close())
   const lost = lostBlocks(verified.blocks, witness)
   const problems: DataProblem[] = [witness.problem ?? [], lost ?? [], verified.problems].flat()
-  if (problems.length === 0 && audit.lacksContracts)
-    problems.push(await wrongContractsProblem({ data, genesis }, runtime, audit))
+  const isUnexplained = problems.length === 0 && audit.lacksContracts
+  const mismatch = isUnexplained ? await contractsMismatch({ data, genesis }, runtime, audit, replay) : undefined
+  if (typeof mismatch === 'object') problems.push(mismatch)
   const backup = backupDamage(data) ?? (isConfigured ? undefined : missingManifest(data))
   if (backup !== undefined) {
     const lacks = (backup.height ?? 0) > verified.blocks ? `; the backup should reach block ${backup.height}` : ''
     problems.unshift({ code: backup.error.code, detail: backup.error.message + lacks })
   }
-  const report = { ...verified, problems }
+  const report = { ...verified, problems, ...(mismatch === 'module' && { withoutModules: true as const }) }
   // A replay needs the state before the oldest stored block, which a pruned ledger lacks.
   const isPruned = report.oldest !== 1
   if (replay && isPruned) say('skipping the replay, because blocks were pruned')
   const replayed = replay && !isPruned && !audit.lacksContracts && report.damaged === undefined
   const { certified, attestedResults } = audit
   return { ...report, certified, replayed, ...(replayed && { attestedResults }), witness }
+}
+
+/** Loads the modules, or returns `undefined` if one cannot be loaded. */
+function availableContracts(modules: readonly string[], say: Say): Promise<readonly Contract[] | undefined> {
+  return loadContracts(modules).catch((error: unknown) => {
+    if (!(error instanceof EtalonError)) throw error
+    say(`warning: ${error.message}`)
+    return undefined
+  })
 }
 
 /** Rethrows an error. @throws EtalonError `system/self-test` if a replay needs the sandbox and it cannot run here */
@@ -94,17 +113,21 @@ function explainSandboxFailure(error: unknown): never {
  * Explains a header whose contracts hash does not match. A missing module and a wrong header look the same, but
  * installed contracts are never removed. So if the runtime matches both the first and the newest header, no module is
  * missing, and the header in between is wrong.
- * @throws EtalonError `runtime/contract-missing` if a module may be missing
+ * @returns `module` if a custom contract is missing, and the audit can do without it
+ * @throws EtalonError `runtime/contract-missing` if any other contract may be missing
  */
-function wrongContractsProblem(
+function contractsMismatch(
   { data, genesis }: Pick<DataFolder, 'data' | 'genesis'>,
   runtime: Runtime,
   { otherContractsAt: height }: LedgerAudit,
-): Promise<DataProblem> {
+  replay: boolean,
+): Promise<DataProblem | 'module'> {
   return withLedgerCopy({ data, genesisDocument: genesis }, runtime, async (ledger) => {
-    if (height === undefined || !hasContractsOf(ledger, runtime))
+    if (height === undefined || !hasContractsOf(ledger, runtime)) {
+      if (!replay && (await lacksCustomContracts(genesis, ledger, runtime))) return 'module'
       throw new EtalonError('runtime/contract-missing', await missingContractsText(data, ledger, runtime))
-    const detail = 'the header names contracts that were not in force; later transactions were not checked'
+    }
+    const detail = 'the header names contracts that were not in force; later blocks may have skipped transactions'
     return { code: 'ledger/wrong-body', height, detail }
   })
 }

@@ -6,12 +6,7 @@ import { EtalonError } from '../../base/errors.ts'
 import { newerText, refuseNewer } from '../../base/file-formats.ts'
 import type { NodeConfig } from '../../node/config/index.ts'
 import { CounterMap } from '../../node/monitoring/index.ts'
-import {
-  configuredRuntime,
-  hasContractsOf,
-  missingContractsText,
-  openConfiguredLedger,
-} from '../../node/storage/index.ts'
+import { stableCheckpointsOf } from '../../node/services/index.ts'
 import { inlineVerifier } from '../../node/workers/index.ts'
 import { FRAME_HEADER_BYTES, FrameDecoder, writeFrameHeader } from '../../p2p/framing.ts'
 import { DEFAULT_LIMITS } from '../../p2p/limits.ts'
@@ -27,16 +22,17 @@ export async function writeSnapshot(
   config: NodeConfig,
   path: string,
   logger: Logger,
-): Promise<{ readonly sealed: SealedHeader; readonly bytes: number }> {
+): Promise<{ readonly sealed: SealedHeader; readonly bytes: number; readonly hasCheckpoints: boolean }> {
   requireLedger(config)
   return await withLedger(config, async (ledger) => {
     const sealed = ledger.tip()
     if (sealed.header.height === 0) throw new EtalonError('cli/no-ledger', 'the ledger has no blocks yet')
+    const hasCheckpoints = (await stableCheckpointsOf(ledger)).length > 0
     const file = unfinishedFile(path)
     try {
       const bytes = await writeReplies(file.path, snapshotReplies(contextIn(config, ledger), { ledger, logger }))
       file.finish()
-      return { sealed, bytes }
+      return { sealed, bytes, hasCheckpoints }
     } finally {
       file.discard()
     }
@@ -64,20 +60,14 @@ async function refuseNewerSnapshot(path: string): Promise<void> {
   refuseNewer(newerText(start.split('\n')[0] ?? '', path))
 }
 
-/** @throws EtalonError `snapshot/invalid`, `runtime/contract-missing` */
-async function install(config: NodeConfig, path: string): Promise<SealedHeader> {
-  const runtime = await configuredRuntime(config)
-  const ledger = await openConfiguredLedger(config, { runtime })
-  try {
+/** @throws EtalonError `snapshot/invalid` */
+function install(config: NodeConfig, path: string): Promise<SealedHeader> {
+  return withLedger(config, async (ledger) => {
     const modules = { ledger, counters: new CounterMap(), verifier: inlineVerifier(nativeSuite) }
     const sealed = await adoptReplies(contextIn(config, ledger), modules, readReplies(path))
     if (sealed === undefined) throw invalid(path)
-    // The contracts that the snapshot needs are known only once it is in the ledger.
-    if (hasContractsOf(ledger, runtime)) return sealed
-    throw new EtalonError('runtime/contract-missing', await missingContractsText(config.data, ledger, runtime))
-  } finally {
-    await ledger.close()
-  }
+    return sealed
+  })
 }
 
 const invalid = (path: string): EtalonError =>

@@ -5,7 +5,7 @@ import { EtalonError } from '../../base/errors.ts'
 import { markedNetwork } from '../../ledger/index.ts'
 import type { NodeConfig } from '../../node/config/index.ts'
 import { networkOf } from '../../node/config/index.ts'
-import { openConfiguredLedger, openStoredLedger } from '../../node/storage/index.ts'
+import { createBareLedger, openStoredLedger } from '../../node/storage/index.ts'
 import type { Ledger } from '../../protocol/ports.ts'
 import { type Genesis, type Height, nextHeight } from '../../protocol/types/index.ts'
 import { contextOf, type ReplicaContext, snapshotFirstHeight } from '../../replica/index.ts'
@@ -23,11 +23,11 @@ export function requireLedger({ data }: Pick<NodeConfig, 'data'>): void {
 }
 
 /**
- * Opens the ledger for a task that executes no block. Only creating it, if there is none, needs the contracts.
+ * Opens the ledger for a task that executes no block, and creates it if there is none. It needs no contracts.
  * @throws EtalonError `ledger/locked` if the replica is running
  */
 export async function withLedger<T>(config: NodeConfig, task: (ledger: Ledger) => T | Promise<T>): Promise<T> {
-  const ledger = await (hasLedger(config.data) ? openStoredLedger(config) : openConfiguredLedger(config))
+  const ledger = await (hasLedger(config.data) ? openStoredLedger(config) : createBareLedger(config))
   try {
     return await task(ledger)
   } finally {

@@ -14,6 +14,7 @@ import { ledgerImport } from './ledger-import.ts'
 import { ledgerPrune } from './ledger-prune.ts'
 
 const PROBLEMS_SHOWN = 20
+const WITHOUT_MODULES = "whether blocks skipped transactions, which needs the custom contracts' modules (--module)"
 
 /** Verifies the whole ledger of a stopped replica. */
 export const ledgerVerify = checking('verify')
@@ -109,6 +110,7 @@ function reportText(report: Report, rows: readonly (readonly [string, string])[]
     ...(report.damaged === undefined ? [] : [['damaged blocks', rangesText(report.damaged)] as const]),
     ...rows,
     ['transactions', `${transactions}${replayed ? ', replayed' : ''}`],
+    ...(report.withoutModules ? [['not checked', WITHOUT_MODULES] as const] : []),
     ...(attestedResults === 0 ? [] : [['attested results', attested] as const]),
     ['state', `${stateKeys} keys`],
     ['problems', problems.length === 0 ? 'none' : String(problems.length)],

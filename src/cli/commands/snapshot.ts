@@ -37,9 +37,10 @@ const exportSnapshot = command('export')
   .requiredOption('--config <file>', "the stopped replica's config file")
   .action(async (path, options) => {
     refuseExisting(path)
-    const { sealed, bytes } = await writeSnapshot(readConfig(options.config), path, LOGGER)
+    const { sealed, bytes, hasCheckpoints } = await writeSnapshot(readConfig(options.config), path, LOGGER)
     const result = { file: path, height: sealed.header.height, header: sealed.hash, bytes }
     printResult(options.json, result, card(`snapshot in ${path}`, [...rowsOf(sealed), ['bytes', `${bytes}`]]))
+    if (hasCheckpoints) say('the file holds no checkpoints of replicated services; `etalon backup` copies them')
   })
 
 const importSnapshot = command('import')

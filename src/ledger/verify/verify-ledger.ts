@@ -17,6 +17,7 @@ import {
 } from '../../protocol/types/index.ts'
 import { BlockStore } from '../blocks/block-store.ts'
 import { Extent } from '../blocks/extent.ts'
+import { parentHashOf } from '../blocks/placeholder.ts'
 import { type RecoveredHeights, readRecoveries } from '../blocks/recoveries.ts'
 import { asDamage, corrupt } from '../corrupt.ts'
 import { describeKey, KEY_SPACES, keyText, spaceRange, stateHashKey, stateKey, treeKey } from '../keyspaces.ts'
@@ -300,7 +301,7 @@ class Verification {
   }
 
   #block(height: Height, below: SealedHeader | undefined, pruned: boolean): BlockCheck {
-    const check = checkBlock(this.#blocks, this.#options.suite.sha256, height, below?.hash, pruned)
+    const check = checkBlock(this.#blocks, this.#options.suite.sha256, height, parentHashOf(below), pruned)
     const { sealed, certificate, transactions, problems } = check
     for (const problem of problems) this.#report(problem)
     if (height > 0 && problems.some(({ code }) => code === 'ledger/corrupt')) this.#noteDamaged(height)

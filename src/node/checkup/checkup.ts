@@ -5,15 +5,25 @@ import { nativeSuite } from '../../base/crypto/native.ts'
 import { EtalonError } from '../../base/errors.ts'
 import { MIB } from '../../base/units.ts'
 import { wantedCode } from '../../contracts/governance/model.ts'
+import type { Runtime } from '../../contracts/index.ts'
 import { decodeTransportKey, peerIdOf } from '../../p2p/keys.ts'
 import { isOwnFile } from '../../platform/private-files.ts'
+import type { Ledger } from '../../protocol/ports.ts'
 import { ViewSchedule } from '../../replica/index.ts'
-import type { NodeConfig } from '../config/index.ts'
+import { loadContracts, type NodeConfig } from '../config/index.ts'
 import { checkVoter } from '../forwarding/index.ts'
 import { checkIdentity, currentKeyFile, loadViews, refuseReadOnlyKeys, replicaInfo } from '../identity/index.ts'
 import { readReplicaKeys } from '../keys/index.ts'
 import { diskOf, divideOpenFiles } from '../machine/index.ts'
-import { configuredRuntime, openConfiguredLedger, refuseUnreadable } from '../storage/index.ts'
+import {
+  configuredRuntime,
+  hasContractsOf,
+  lacksCustomContracts,
+  missingContractsText,
+  openComparedLedger,
+  partialRuntime,
+  refuseUnreadable,
+} from '../storage/index.ts'
 import { blockTimeFindings } from './block-time-checkup.ts'
 import { buildFinding } from './build-checkup.ts'
 import { checkCertificate } from './certificate-checkup.ts'
@@ -50,9 +60,7 @@ export async function checkMachine(
     buildFinding(),
     selfTestFinding(),
     ...sandboxFindings(sandboxProblem(), hasCode),
-    await found('contracts', 'all modules load, and every contract in the genesis file is available', async () => {
-      await configuredRuntime(config)
-    }),
+    await contractsFinding(config),
     ...(await contractNameFindings(config)),
     await found('files', 'the open-file limit is high enough', () => void divideOpenFiles()),
     await diskFinding(config, freeBytesMin),
@@ -105,14 +113,17 @@ async function readLedger(config: NodeConfig): Promise<LedgerCheck> {
   }
   try {
     await refuseUnreadable(config.data)
-    const ledger = await openConfiguredLedger(config)
+    // Another check reports modules that do not load.
+    const runtime = partialRuntime(config.genesisDocument, await loadContracts(config.contracts).catch(() => undefined))
+    const ledger = await openComparedLedger(config, runtime)
     try {
       loadViews(views, ledger)
       const text = `belongs to this network, at height ${ledger.tip().header.height} in view ${views.current.view.id}`
       const blockMs = ledger.tip().header.timeMs
       const hasCode = wantedCode(ledger, blockMs).some(({ approved }) => approved)
       const nextKey = storedNextKey(config, ledger, views)
-      return { finding: { what, isGood: true, text }, views, isLocked: false, hasCode, blockMs, nextKey }
+      const finding = await withContracts({ what, isGood: true, text }, config, ledger, runtime)
+      return { finding, views, isLocked: false, hasCode, blockMs, nextKey }
     } finally {
       await ledger.close()
     }
@@ -121,6 +132,40 @@ async function readLedger(config: NodeConfig): Promise<LedgerCheck> {
     const isLocked = error.code === 'ledger/locked'
     return { finding: isLocked ? SILENT_PROCESS : problemOf(what, error), views, isLocked }
   }
+}
+
+/** A program that embeds a replica passes its contracts as objects, so its config names no modules. */
+const mayBeEmbedded = ({ contracts = [] }: NodeConfig): boolean => contracts.length === 0
+const UNLESS_EMBEDDED =
+  'Nothing, if a program embeds this replica and passes its contracts. For `etalon start`, list their modules in `contracts`.'
+
+async function contractsFinding(config: NodeConfig): Promise<Finding> {
+  const what = 'contracts'
+  try {
+    if (mayBeEmbedded(config)) {
+      const { versions } = partialRuntime(config.genesisDocument)
+      const own = Object.keys(config.genesisDocument.contracts ?? {}).filter(
+        (name) => !versions.some((it) => it.name === name),
+      )
+      const text = `the config names no module for ${own.join(', ')}`
+      if (own.length > 0) return { what, isGood: true, isWarning: true, text, remedy: UNLESS_EMBEDDED }
+    } else {
+      await configuredRuntime(config)
+    }
+    return { what, isGood: true, text: 'all modules load, and every contract in the genesis file is available' }
+  } catch (error) {
+    if (!(error instanceof EtalonError)) throw error
+    return problemOf(what, error)
+  }
+}
+
+/** Returns the finding about a ledger that has opened, unless the runtime lacks its contracts. */
+async function withContracts(sound: Finding, config: NodeConfig, ledger: Ledger, runtime: Runtime): Promise<Finding> {
+  if (hasContractsOf(ledger, runtime)) return sound
+  const missing = await missingContractsText(config.data, ledger, runtime)
+  if (mayBeEmbedded(config) && (await lacksCustomContracts(config.genesisDocument, ledger, runtime)))
+    return { ...sound, isWarning: true, text: `${sound.text}; ${missing}`, remedy: UNLESS_EMBEDDED }
+  return problemOf(sound.what, new EtalonError('runtime/contract-missing', missing))
 }
 
 const SILENT_PROCESS: Finding = {

@@ -4,13 +4,16 @@ import { EtalonError } from '../../base/errors.ts'
 import { isInEveryRelease } from '../../contracts/code-hashes.ts'
 import { contractVersions, deployments } from '../../contracts/governance/model.ts'
 import { BUILT_IN_CONTRACTS, type Runtime } from '../../contracts/index.ts'
+import { isPlaceholder } from '../../ledger/index.ts'
 import { replaceFile } from '../../platform/replace-file.ts'
-import type { Ledger } from '../../protocol/ports.ts'
+import type { Ledger, StateReader } from '../../protocol/ports.ts'
 import {
   CONTRACT_NAME,
   CONTRACT_VERSION,
   CONTRACT_VERSIONS_MAX,
   type ContractVersion,
+  type Genesis,
+  type SealedHeader,
 } from '../../protocol/types/index.ts'
 
 /**
@@ -50,14 +53,35 @@ export function noted(data: string): readonly ContractVersion[] {
 
 /** Returns whether a runtime has the contract sets that a ledger's block 0 and newest block were executed with. */
 export function hasContractsOf(ledger: Ledger, runtime: Runtime): boolean {
-  const { height, contracts } = ledger.tip().header
-  if (ledger.header(0)?.header.contracts !== runtime.contractSetHash) return false
+  const first = ledger.header(0)
+  if (!isPlaceholder(first) && first?.header.contracts !== runtime.contractSetHash) return false
+  return hasContractsAt(ledger.tip(), ledger, runtime)
+}
+
+/** Returns whether a runtime has the contract set of a block. @param state the state just after that block */
+export function hasContractsAt(sealed: SealedHeader, state: StateReader, runtime: Runtime): boolean {
+  if (isPlaceholder(sealed)) return true
   try {
-    return runtime.inForce(height, ledger).hash === contracts
+    return runtime.inForce(sealed.header.height, state).hash === sealed.header.contracts
   } catch (error) {
     if (error instanceof EtalonError && error.code === 'runtime/contract-missing') return false
     throw error
   }
+}
+
+export const isBuiltInName = (name: string): boolean => BUILT_IN_CONTRACTS.some((it) => it.name === name)
+
+/**
+ * Returns whether custom contracts explain why a runtime does not fit a ledger. Otherwise this release is too old, or a
+ * header is wrong.
+ */
+export async function lacksCustomContracts(genesis: Genesis, ledger: Ledger, runtime: Runtime): Promise<boolean> {
+  const founded = Object.entries(genesis.contracts ?? {}).map(([name, version]) => ({ name, version }))
+  const lacking = [...founded, ...(await approvedVersions(ledger))].filter(
+    (needed) => !runtime.versions.some((it) => isSameVersion(it, needed)),
+  )
+  if (lacking.some(({ name }) => isBuiltInName(name))) return false
+  return lacking.length > 0 || ledger.header(0)?.header.contracts !== runtime.contractSetHash
 }
 
 /**

@@ -87,7 +87,9 @@ describe('a stopped replica that uses a trusted module', () => {
     const folder = ['--data', at('network', 'nmi', 'data'), '--genesis', GENESIS]
     expect(lastJson(await verify(...folder, '--module', MODULE))).toMatchObject(valid)
     expectMissing(await verify(...folder))
-    expectMissing(await etalon('ledger', 'verify', '--config', without))
+    expectMissing(await verify('--config', without))
+    const unreplayed = await etalon('ledger', 'verify', '--config', without, '--json')
+    expect(lastJson(unreplayed)).toMatchObject({ holds: true, replayed: false, withoutModules: true })
   })
 
   it('can be backed up and restored without the module', async () => {
@@ -98,19 +100,24 @@ describe('a stopped replica that uses a trusted module', () => {
     expect(lastJson(await verify('--config', restored))).toMatchObject({ holds: true, replayed: true })
   })
 
-  it('can export a snapshot without the module, but not import it', async () => {
+  it('can export and import a snapshot without the module, but not start from it', async () => {
     expect((await etalon('snapshot', 'export', at('snapshot'), '--config', without)).exit).toBe(0)
     const lacking = configWith('b', { data: 'imported', contracts: [] })
-    expectMissing(await etalon('snapshot', 'import', at('snapshot'), '--config', lacking), 'weights')
+    expect((await etalon('snapshot', 'import', at('snapshot'), '--config', lacking)).exit).toBe(0)
+    expectMissing(await etalon('start', lacking), 'weights')
     const imported = configWith('imported', { data: 'imported' })
-    expect((await etalon('snapshot', 'import', at('snapshot'), '--config', imported)).exit).toBe(0)
+    expect(lastJson(await verify('--config', imported))).toMatchObject({ holds: true })
   })
 
   it('does not start without the module, even from a 0.1.0 data folder that has no list of modules', async () => {
     expectMissing(await etalon('start', without))
     rmSync(at('network', 'nmi', 'data', 'contracts.json'))
     expectMissing(await etalon('start', without), 'weights')
-    expect((await etalon('doctor', without)).stdout).toMatch(/PROBLEM +ledger .*needs the contract weights/)
+    expect((await etalon('doctor', without)).stdout).toMatch(/WARNING +ledger .*needs the contract weights/)
+    const other = "import { defineLog } from 'etalon/contracts'\nexport default defineLog({ name: 'other' })"
+    writeFileSync(at('modules', 'other.js'), other)
+    const mistaken = await spawned(['doctor', configWith('mistaken', { contracts: [at('modules', 'other.js')] })])
+    expect(mistaken.stdout).toMatch(/PROBLEM +ledger .*needs the contract weights/)
   })
 })
 
