@@ -4,10 +4,13 @@ import type { Ledger } from '../../protocol/ports.ts'
 import type { LogHold } from '../../replica/index.ts'
 
 /** Without the notes, nobody knows which blocks are needed. The replica writes them again when it starts. */
-const notesOf = (ledger: Ledger): LogNotes =>
-  readLogNotes(ledger, (error) => {
-    throw error
+function notesOf(ledger: Ledger): LogNotes {
+  const notes = readLogNotes(ledger)
+  if (notes !== undefined) return notes
+  throw new EtalonError('ledger/corrupt', 'the positions of the replicated services are damaged', {
+    remedy: 'Start the replica with its services, which records them again. Then repeat the command.',
   })
+}
 
 /**
  * Returns how many of the newest blocks must stay, so that there are at least `keep`, and the services of all logs but

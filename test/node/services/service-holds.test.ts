@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { keptForLogs, releaseServices } from '../../../src/apps/operations/log-holds.ts'
+import { EtalonError } from '../../../src/base/errors.ts'
 import { hasServiceTrouble, serviceSentences } from '../../../src/cli/status/service-text.ts'
 import { defineLog } from '../../../src/contracts/index.ts'
 import { LogRegistry, QUIET_RANGES_MAX } from '../../../src/node/services/registry/log-registry.ts'
@@ -131,6 +132,30 @@ it('`ledger prune` keeps what a service needs until it is released', async () =>
   expect(() => keptForLogs(ledger, 1, ['invoice'])).toThrow('no log invoice')
   await releaseServices(ledger, ['invoices'])
   expect(keptForLogs(ledger, 1, []).holds).toEqual([])
+})
+
+it('damaged notes hold every block, until a service starts or is released', async () => {
+  await network.embed(0)
+  await otherTraffic(6)
+  vi.spyOn(logs(), 'save').mockResolvedValue()
+  const { ledger, runtime } = network.get(0)
+  const damaged = vi.spyOn(ledger, 'logNotes').mockImplementation(() => {
+    throw new EtalonError('ledger/corrupt', 'the meta row "logs" fails its checksum.')
+  })
+  expect(() => keptForLogs(ledger, 1, [])).toThrow('services are damaged')
+  let nowMs = 0
+  const clock = { monotonicMs: () => nowMs, nowMs: () => 0 }
+  const registry = new LogRegistry({ clock, ledger, logger: silent, runtime })
+  const all = ['orders', 'invoices'].map((log) => ({ log, needs: 1, reason: 'service' }))
+  expect(registry.holds()).toEqual(all)
+  await registry.save(true)
+  damaged.mockRestore()
+  expect(keptForLogs(ledger, 1, []).holds).toEqual(all)
+
+  registry.register('invoices', 5, () => ({ state: 'running', applied: 5 })).isVerified = true
+  for (nowMs of [0, SETTLE_POSITION_MS]) await registry.save(true)
+  await releaseServices(ledger, ['orders'])
+  expect(keptForLogs(ledger, 1, []).holds).toEqual([{ log: 'invoices', needs: 6, reason: 'service' }])
 })
 
 it('a log with checkpoints holds the blocks above the older stable one, and reports a stall', async () => {

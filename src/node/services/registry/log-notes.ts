@@ -1,5 +1,5 @@
 import { fromUtf8, utf8 } from '../../../base/bytes.ts'
-import { isDamage } from '../../../base/damage.ts'
+import { unlessDamaged } from '../../../base/damage.ts'
 import { readText } from '../../../contracts/engine/block-state.ts'
 import { stateOf } from '../../../contracts/engine/system-contracts.ts'
 import { contractVersions, GOVERNANCE } from '../../../contracts/governance/model.ts'
@@ -29,16 +29,12 @@ export type LogNotes = ReadonlyMap<string, LogNote>
 
 type Reader = Pick<Ledger, 'get' | 'tip'>
 
-/** @param onDamage called if the notes are lost */
-export function readLogNotes(ledger: Pick<Ledger, 'logNotes'>, onDamage: (error: unknown) => void): LogNotes {
-  try {
+/** Returns `undefined` if the notes are damaged. Any log may then have a service that needs any block. */
+export function readLogNotes(ledger: Pick<Ledger, 'logNotes'>): LogNotes | undefined {
+  return unlessDamaged(() => {
     const bytes = ledger.logNotes()
     return new Map(bytes && (JSON.parse(fromUtf8(bytes) ?? '') as [string, LogNote][]))
-  } catch (error) {
-    if (!isDamage(error)) throw error
-    onDamage(error)
-    return new Map()
-  }
+  })
 }
 
 export const encodeLogNotes = (notes: LogNotes): Uint8Array => utf8(JSON.stringify([...notes]))

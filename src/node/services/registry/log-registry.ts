@@ -32,6 +32,9 @@ const STALL_MS = 600_000
 /** The same, once so many later checkpoints are due that the services may have replaced their attestations. */
 const OVERTAKEN_STALL_MS = 10_000
 
+/** Replaces a damaged note. It holds every block, until a service of the log starts or is released. */
+const UNKNOWN: Partial<LogNote> = { position: 0 }
+
 export const isAttestation = ({ method, authentication }: Transaction): boolean =>
   method === ATTEST_METHOD && authentication.mode === 'vouched' && authentication.client === REPLICA_CLIENT
 
@@ -65,9 +68,13 @@ export class LogRegistry implements LogHolds {
   constructor(modules: RegistryModules) {
     const { ledger, logger, runtime } = modules
     this.#modules = modules
-    const notes = readLogNotes(ledger, () => logger.error({}, 'the positions of the replicated services are damaged'))
+    const notes = readLogNotes(ledger)
+    if (notes === undefined) {
+      logger.error({}, 'the positions of the replicated services are damaged, so pruning waits for each to start')
+      this.#saved = new Uint8Array()
+    }
     for (const [log, versions] of Map.groupBy(runtime.logs, ({ name }) => name)) {
-      const { quiet = [], position, due } = notes.get(log) ?? {}
+      const { quiet = [], position, due } = notes === undefined ? UNKNOWN : (notes.get(log) ?? {})
       const intervals = Object.fromEntries(
         versions.flatMap(({ version, checkpointEvery }) => (checkpointEvery ? [[version, checkpointEvery]] : [])),
       )
