@@ -127,3 +127,23 @@ it.each([0, 1_000])(
     expect(say).not.toHaveBeenCalled()
   },
 )
+
+it.each([
+  ['empty', () => ''],
+  ['cut off', (text: string) => text.slice(0, 60)],
+  ['without its bytes', (text: string) => text.replace('"bytes"', '"bytez"')],
+  ['about another transaction', (text: string) => text.replace('"id":"0', '"id":"1')],
+])('a pending file that is %s is kept, and stops only a repeat of its command', async (name, spoil) => {
+  vi.stubEnv('XDG_STATE_HOME', at(name))
+  await expect(submitOnce(clientWith({}), INTENT, async () => transaction('0'))).rejects.toThrow()
+  const folder = at(name, 'etalon', 'pending')
+  const path = join(folder, readdirSync(folder)[0] ?? '')
+  writeFileSync(path, spoil(readFileSync(path, 'utf8')))
+  const client = clientWith({ submit: receipt('new') })
+  await expect(submitOnce(client, INTENT, async () => transaction('1'))).rejects.toMatchObject({
+    code: 'cli/unreadable',
+    remedy: expect.stringContaining(transaction('0').id),
+  })
+  expect([client.submitEncoded.mock.calls, readdirSync(folder).length]).toEqual([[], 1])
+  expect(await submitOnce(client, ['other'], async () => transaction('2'))).toEqual(receipt('new'))
+})
