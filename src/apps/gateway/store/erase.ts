@@ -23,7 +23,7 @@ import { dismiss, FindingTracker } from '../findings.ts'
 import { unpack } from '../unpack.ts'
 import { unclosedOf } from './anchored.ts'
 import { Inspector } from './inspect.ts'
-import { isBinary, KEYS, RANGES, runOfKey, within } from './keys.ts'
+import { isBinary, KEYS, type Key, RANGES, runOfKey, within } from './keys.ts'
 import { type Accepted, type Delivery, type Finding, isPlace, isSingle, streamName } from './rows.ts'
 import { encodeRun, isListed, readRun, summariesOf } from './runs.ts'
 import { type Change, need, type Rows, type Store } from './store.ts'
@@ -145,18 +145,24 @@ export async function finishErasure(store: Store): Promise<Erasure> {
   return { ...tally.counts, onLedger, aside }
 }
 
-export const withoutContent = (it: ArchivedRecord | Erased): Erased => ({ timeMs: it.timeMs, leaf: toHex(leafOf(it)) })
+const withoutContent = (it: ArchivedRecord | Erased): Erased => ({ timeMs: it.timeMs, leaf: toHex(leafOf(it)) })
+
+/** Returns a function that reduces an entry of a run to its hash. */
+export function eraserOf(rows: Rows, key: Key<Uint8Array>): (it: ArchivedRecord | Erased) => Erased {
+  const inspector = new Inspector(rows)
+  const altered = new Set(inspector.run(key).altered.map(({ id }) => id))
+  return (it) => {
+    // The leaf of an altered record would break the chain for good, so take the stored one.
+    const place = hasContent(it) && altered.has(it.id) ? it.place : undefined
+    const leaf = place && inspector.hashes(place[0])?.leaf(place[1])
+    return leaf === undefined ? withoutContent(it) : { timeMs: it.timeMs, leaf: toHex(leaf) }
+  }
+}
 
 function eraseInRun(change: Change, run: Run, due: ReadonlySet<ArchivedRecord>, selection: Selection): void {
   for (const it of due) deleteId(change, it, selection)
   const key = KEYS.run(run.sequence, run.instrument, run.part)
-  const inspector = new Inspector(change)
-  const altered = new Set(inspector.run(key).altered.map(({ id }) => id))
-  const erased = (it: ArchivedRecord): Erased => {
-    // The leaf of an altered record would break the chain for good, so take the stored one.
-    const leaf = altered.has(it.id) ? it.place && inspector.hashes(it.place[0])?.leaf(it.place[1]) : undefined
-    return leaf === undefined ? withoutContent(it) : { timeMs: it.timeMs, leaf: toHex(leaf) }
-  }
+  const erased = eraserOf(change, key)
   const entries = run.entries.map((it) => (hasContent(it) && due.has(it) ? erased(it) : it))
   change.put(key, encodeRun(entries))
   schedulePurge(change, [key])

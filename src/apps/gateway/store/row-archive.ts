@@ -24,7 +24,7 @@ import {
   unclosedOf,
 } from './anchored.ts'
 import { damagedAmong, refuseDamaged } from './damage.ts'
-import { erase, finishErasure, purgeErased, withoutContent } from './erase.ts'
+import { erase, eraserOf, finishErasure, purgeErased } from './erase.ts'
 import { Inspector } from './inspect.ts'
 import { KEYS, type Key, RANGES, runOfKey } from './keys.ts'
 import { migrate, reindex } from './migrate.ts'
@@ -327,8 +327,9 @@ export class RowArchive implements ArchiveStore {
     const records = entries.filter(hasContent)
     if (records.length === 0) return 0
     await this.#store.update((change) => {
+      const hashes = entries.map(eraserOf(change, key))
       for (const it of recordsToRemember(records)) trimRecord(change, it)
-      change.put(key, encodeRun(entries.map(withoutContent)))
+      change.put(key, encodeRun(hashes))
     })
     return records.length
   }

@@ -1,6 +1,8 @@
 import { randomUUID } from 'node:crypto'
 import { appendFileSync, closeSync, openSync, readSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { crc32 } from 'node:zlib'
+import { EtalonError } from '../../../base/errors.ts'
 import type { ArchivedRecord } from '../archive/archive-store.ts'
 import { keyHashOf, prefixOf } from '../archive/tree.ts'
 import { entryOf, rowOf } from './runs.ts'
@@ -22,6 +24,8 @@ export class Spill {
   readonly #lines = new Map<number, string[]>()
   /** File descriptors by prefix. */
   readonly #files = new Map<number, number>()
+  /** The CRC-32 of each file, by prefix. */
+  readonly #checksums = new Map<number, number>()
   #length = 0
 
   constructor(folder: string, bits: number) {
@@ -42,7 +46,9 @@ export class Spill {
   #flush(): void {
     for (const [prefix, lines] of this.#lines) {
       const file = this.#files.get(prefix) ?? this.#open(prefix)
-      appendFileSync(file, lines.join(''))
+      const bytes = Buffer.from(lines.join(''))
+      appendFileSync(file, bytes)
+      this.#checksums.set(prefix, crc32(bytes, this.#checksums.get(prefix) ?? 0))
     }
     this.#lines.clear()
     this.#length = 0
@@ -60,14 +66,22 @@ export class Spill {
     return file
   }
 
-  /** Yields the records with a prefix in the order in which they were added, and deletes their file. */
+  /**
+   * Yields the records with a prefix in the order in which they were added, and deletes their file.
+   * @throws EtalonError `gateway/store-failed` if the file has changed. A closing that lacked some of its records would
+   * still delete their pages
+   */
   *take(prefix: number): Generator<readonly ArchivedRecord[]> {
     this.#flush()
     const file = this.#files.get(prefix)
     if (file === undefined) return
     this.#files.delete(prefix)
+    const checksum = this.#checksums.get(prefix)
+    this.#checksums.delete(prefix)
     const buffer = Buffer.allocUnsafe(LIST_BYTES)
     try {
+      if (checksumOf(file, buffer) !== checksum)
+        throw new EtalonError('gateway/store-failed', `a temporary file in ${this.#folder} is damaged`)
       let position = 0
       for (;;) {
         const bytesRead = readSync(file, buffer, 0, LIST_BYTES, position)
@@ -84,6 +98,16 @@ export class Spill {
   remove(): void {
     for (const file of this.#files.values()) closeSync(file)
     this.#files.clear()
+  }
+}
+
+function checksumOf(file: number, buffer: Buffer): number {
+  let checksum = 0
+  for (let position = 0; ;) {
+    const bytesRead = readSync(file, buffer, 0, buffer.length, position)
+    if (bytesRead === 0) return checksum
+    checksum = crc32(buffer.subarray(0, bytesRead), checksum)
+    position += bytesRead
   }
 }
 

@@ -1,9 +1,11 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { extended } from '../../../../src/apps/gateway/archive/close.ts'
 import { KEYS, RANGES, within } from '../../../../src/apps/gateway/store/keys.ts'
 import { openStore } from '../../../../src/apps/gateway/store/open-store.ts'
 import { PostgresEngine } from '../../../../src/apps/gateway/store/postgres/engine.ts'
+import { RowArchive } from '../../../../src/apps/gateway/store/row-archive.ts'
 import { decodeRun, encodeRun } from '../../../../src/apps/gateway/store/runs.ts'
 import { Store } from '../../../../src/apps/gateway/store/store.ts'
 import { toHex } from '../../../../src/base/bytes.ts'
@@ -151,6 +153,26 @@ describe('an altered record', () => {
 
   // PostgreSQL has no table files to alter.
   if (!world.inFolders) return
+
+  it('in a run keeps its true hash when --keep reduces the run for a hold', async () => {
+    const site = await filled({ isClosed: true })
+    const { instrument } = site.meter
+    async function linkAfter(task?: (archive: RowArchive) => Promise<unknown>) {
+      const { store } = await openStore(site.data)
+      const archive = new RowArchive(store, site.data)
+      try {
+        await task?.(archive)
+        const [summary] = await archive.summaries(instrument)
+        return toHex(extended(undefined, (await archive.run(instrument, summary)).entries))
+      } finally {
+        await store.close()
+      }
+    }
+    await site.gateway.stop()
+    const link = await linkAfter()
+    await (await altered(site, RANGES.runs(1), value)).stop()
+    expect(await linkAfter((archive) => archive.expire(1, new Set(), new Set([instrument])))).toBe(link)
+  })
 
   it('in a table is reported at the start, and no more after its repair', async () => {
     const site = await filled()
