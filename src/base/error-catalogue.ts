@@ -1048,7 +1048,7 @@ export const ERROR_GROUPS = {
       },
       'reply/pending': {
         status: 503,
-        title: "The replica's service has not applied the command yet",
+        title: "The replica's service has not applied the command yet, or cannot show that its state is current",
         remedy: 'Ask again after the given time. Do not submit the command again.',
       },
       'reply/no-service': {
@@ -1060,6 +1060,10 @@ export const ERROR_GROUPS = {
         status: 410,
         title: 'The reply has expired or was evicted, or the service did not apply that command itself',
         remedy: 'Ask other voters. To get old replies, let the service store them by request id.',
+      },
+      'reply/query-failed': {
+        title: "The service's `query` threw, or took too long",
+        remedy: "The replicas' logs have the reason. To tell the caller, let `query` return an error as bytes.",
       },
       'reply/unusable': {
         status: 422,

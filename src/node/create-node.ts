@@ -14,7 +14,7 @@ import type { Node, NodeReplica } from './interface.ts'
 import { systemClock } from './machine/index.ts'
 import type { CounterMap } from './monitoring/index.ts'
 import { droppedLines } from './monitoring/index.ts'
-import { ServiceReplies } from './services/index.ts'
+import { ServiceQueries, ServiceReplies } from './services/index.ts'
 import {
   type Adapters,
   type Assembly,
@@ -100,6 +100,7 @@ async function serve(running: Running, run: Run): Promise<NodeParts> {
     logger: options.logger,
   })
   const replies = new ServiceReplies(() => replica.timeMs)
+  const queries = new ServiceQueries({ clock: systemClock, counters, ledger, logger: options.logger, runtime })
   const logsStatus = () => running.logs.status(replica)
   const parts = { replica, context, ledger, runtime, attester, logsStatus, added: () => growth.sums() }
   const api = await createApi(
@@ -111,6 +112,7 @@ async function serve(running: Running, run: Run): Promise<NodeParts> {
       authenticate: (token) => live.authenticate(token),
       quotaOf: (client) => live.quotaOf(client),
       askVoters: (path, timeoutMs) => forwarder.ask(path, timeoutMs),
+      queries,
       replies,
       whereabouts,
       linkCertificates: () => certificates.list(),
@@ -136,6 +138,7 @@ async function serve(running: Running, run: Run): Promise<NodeParts> {
     clock: systemClock,
     logger: options.logger,
     checkpoints: running.checkpoints,
+    queries,
     replies,
     logs: running.logs,
   })
@@ -153,10 +156,11 @@ async function shutDown(running: Running, { api, attester }: Services, run: Run)
   queryScheduler.close()
   attester?.close()
   certificates.stop()
-  await Promise.all([search.stop(), api.close(), running.checkpoints.close()]).finally(() =>
-    replica.stop().finally(() => watchdog.close()),
-  )
-  forwarder.close()
+  // Stopping fails on a full disk, and no timer or thread may outlive the node then.
+  await Promise.all([search.stop(), api.close(), running.checkpoints.close()])
+    .finally(() => replica.stop())
+    .finally(() => forwarder.close())
+    .finally(() => watchdog.close())
   await growth.saved()
   countStop(config)
   run.end()

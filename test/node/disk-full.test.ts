@@ -1,8 +1,9 @@
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterEach, expect, it } from 'vitest'
+import { afterEach, expect, it, vi } from 'vitest'
 import { readConfig } from '../../src/node/config/config.ts'
+import { VoterForwarder } from '../../src/node/forwarding/forwarder.ts'
 import { RestartingNode } from '../../src/node/restarting-node.ts'
 import { silent, until } from '../support/in-process.ts'
 import { soleNode } from '../support/real-network.ts'
@@ -30,6 +31,7 @@ afterEach(async () => {
   try {
     await node?.stop()
   } finally {
+    vi.restoreAllMocks()
     if (isMounted) execFileSync('umount', [disk])
     await files.network.close()
   }
@@ -46,6 +48,7 @@ it.skipIf(!isMounted)(
   async () => {
     files.configure({ data: join(disk, 'data'), diskFreeBytesMin: 8 * MIB })
     const halts: unknown[] = []
+    const [watch, close] = [vi.spyOn(VoterForwarder.prototype, 'watch'), vi.spyOn(VoterForwarder.prototype, 'close')]
     node = await RestartingNode.start(readConfig(files.path('config.json')), {
       logger: silent,
       onHalt: (error) => halts.push(error),
@@ -95,5 +98,8 @@ it.skipIf(!isMounted)(
     expect(running()?.ledger.header(first.height)).toBeDefined()
     expect(halts).toEqual([])
     expect(readFileSync(join(disk, 'data', 'wal.reserve')).length).toBeGreaterThan(16 * MIB)
+    // A timer of the halted node would keep the process alive.
+    await node.stop()
+    expect(watch.mock.contexts.filter((it) => !close.mock.contexts.includes(it))).toHaveLength(0)
   },
 )

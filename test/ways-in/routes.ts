@@ -33,6 +33,7 @@ export const ROUTES: readonly Way[] = [
   submitting('POST /v1/attestations/{system}/{version}', {
     leftOut: 'its request is signed. `measure run` and both SDKs drive it',
   }),
+  reading('POST /v1/logs/{log}/query', { leftOut: 'it needs an embedded service to answer' }),
   reading('GET /v1/logs/{log}/replies/{id}', {
     leftOut: 'it needs an embedded service, and returns only what follows from a final block',
   }),

@@ -25,6 +25,7 @@ export const TYPESCRIPT: readonly Way[] = [
   submitting('measure', SEVERAL),
   submitting('channel', { needsTunnel: true }),
   submitting('log.invoke', NEEDS_SERVICE),
+  reading('log.query', { leftOut: 'it needs an embedded service to answer' }),
 ]
 
 /** The methods of `Client`. Those of `AsyncClient` have the same names, apart from `aclose`. */
@@ -38,4 +39,5 @@ export const PYTHON: readonly Way[] = [
   submitting('send', { mayResend: true }),
   submitting('measure', SEVERAL),
   submitting('log.invoke', NEEDS_SERVICE),
+  reading('log.query', { leftOut: 'it needs an embedded service to answer' }),
 ]

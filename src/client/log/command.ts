@@ -2,16 +2,16 @@ import { EtalonError } from '../../base/errors.ts'
 import { badOption } from '../calls/call-options.ts'
 
 /**
- * Maximum size of a command to a log. Smaller commands share transactions of up to this size.
+ * Maximum size of a command to a log, or of a query to its service. Smaller commands share transactions of up to this size.
  * @limit bytes. Beyond the limit: `transaction/too-large`
  */
 export const COMMAND_BYTES_MAX = 32 * 1024
 
 /** @throws EtalonError `client/bad-arguments`, `transaction/too-large` */
-export function checkCommand(command: Uint8Array): void {
-  if (!(command instanceof Uint8Array)) throw badOption('command', typeof command, 'a `Uint8Array` or a `Buffer`')
+export function checkCommand(command: Uint8Array, what = 'command'): void {
+  if (!(command instanceof Uint8Array)) throw badOption(what, typeof command, 'a `Uint8Array` or a `Buffer`')
   if (command.length > COMMAND_BYTES_MAX) {
-    const message = `the command has ${command.length} bytes, and the limit is ${COMMAND_BYTES_MAX}`
+    const message = `the ${what} has ${command.length} bytes, and the limit is ${COMMAND_BYTES_MAX}`
     throw new EtalonError('transaction/too-large', message)
   }
 }

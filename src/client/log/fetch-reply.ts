@@ -1,27 +1,17 @@
-import { chacha20poly1305 } from '@noble/ciphers/chacha.js'
-import { x25519 } from '@noble/curves/ed25519.js'
-import { hkdf } from '@noble/hashes/hkdf.js'
-import { sha256 } from '@noble/hashes/sha2.js'
-import { fromBase64, fromHex, toBase64, toHex } from '../../base/bytes.ts'
+import { fromBase64, toBase64, toHex } from '../../base/bytes.ts'
 import { EtalonError } from '../../base/errors.ts'
 import { errorMessage } from '../../base/thrown.ts'
-import { REPLY_KEY_BYTES, REPLY_NONCE, replyKeyInfo } from '../../protocol/codec/encrypted-reply.ts'
 import type { WaitOptions } from '../calls/call-options.ts'
 import { cancellable } from '../calls/time-limit.ts'
 import type { VerifiedReceipt } from '../calls/verified-receipt.ts'
 import type { ClientSigner } from '../keys.ts'
 import type { ClientParts } from '../parts.ts'
-import { unproven } from '../reads/state-answer.ts'
 import type { FailedAttempt } from '../transport/attempts.ts'
 import { backoffMs, retry } from '../transport/busy-retry.ts'
-import { shownAddress } from '../transport/connections.ts'
 import type { Question } from '../transport/requests.ts'
+import { replyKeys } from './decrypt-reply.ts'
 import { NoReplyError } from './no-reply.ts'
-
-/** Failures after which the same replica may still give the reply. */
-const PASSING = /^(reply\/pending|read\/behind|replica\/busy|api\/too-many-requests)$/
-/** Longest text of one replica that an error repeats, in characters. */
-const REASON_LENGTH_MAX = 200
+import { type Failures, mayPass, withFailures } from './replica-failures.ts'
 
 /** A command that a log has accepted. */
 export interface OrderedCommand {
@@ -29,9 +19,6 @@ export interface OrderedCommand {
   readonly receipt: VerifiedReceipt<null>
   readonly signer: ClientSigner
 }
-
-/** The last failure at each address. */
-type Failures = Map<string, EtalonError>
 
 /**
  * Returns the reply that f + 1 voters give. It only reads, and never submits the command again.
@@ -51,13 +38,14 @@ export async function fetchReply(
     isLast = clock.monotonicMs() >= endMs
     return askVoters(parts, command, failures, signal).catch((error: unknown) => ({ error }))
   }
-  const mayPass = (): boolean => !isLast && [...failures.values()].some(({ code }) => PASSING.test(code))
   const work = (signal: AbortSignal) =>
     retry(
       { clock, signal },
       () => ask(signal),
       (result, retries) =>
-        'error' in result && isDisagreement(result.error) && mayPass() ? backoffMs(retries) : undefined,
+        'error' in result && isDisagreement(result.error) && !isLast && mayPass(failures)
+          ? backoffMs(retries)
+          : undefined,
     )
   const result = await cancellable(options, work, ({ text, cause }) =>
     noReply(command, `the wait for its reply was abandoned, because ${text}`, failures, cause),
@@ -77,7 +65,7 @@ async function askVoters(
   failures: Failures,
   signal: AbortSignal,
 ): Promise<Uint8Array> {
-  const keys = x25519.keygen()
+  const keys = replyKeys()
   const query = `minHeight=${receipt.height}&recipient=${toHex(keys.publicKey)}`
   const path = `/v1/logs/${encodeURIComponent(log)}/replies/${receipt.transaction}?${query}`
   const authorization = await requests.readSigner.header(signer, path, await requests.networkClock.nowMs())
@@ -89,29 +77,13 @@ async function askVoters(
     return { ...attempt, elsewhere: attempt.error.code !== 'reply/unusable' }
   }
   const { value } = await queries.read(
-    { trust: 'confirmed', init, pathAt: () => path, valueIn: (it) => toBase64(decrypted(it, keys)), judge },
+    { trust: 'confirmed', init, pathAt: () => path, valueIn: (it) => toBase64(keys.decrypt(it)), judge },
     { least: receipt.height, rejectStale: false, catchUpMs: 0, signal },
   )
   return new Uint8Array(fromBase64(value as string) as Uint8Array)
 }
 
-/** @throws if the response is malformed, or is not encrypted to these keys */
-function decrypted(
-  document: Readonly<Record<string, unknown>>,
-  { secretKey, publicKey }: { readonly secretKey: Uint8Array; readonly publicKey: Uint8Array },
-): Uint8Array {
-  const ephemeral = fromHex(String(document.ephemeral), REPLY_KEY_BYTES)
-  const ciphertext = fromBase64(String(document.ciphertext))
-  if (ephemeral === undefined || ciphertext === undefined) throw unproven('the response has no encrypted reply')
-  const secret = x25519.getSharedSecret(secretKey, ephemeral)
-  const key = hkdf(sha256, secret, undefined, replyKeyInfo(ephemeral, publicKey), REPLY_KEY_BYTES)
-  return chacha20poly1305(key, REPLY_NONCE).decrypt(ciphertext)
-}
-
 function noReply({ receipt }: OrderedCommand, reason: string, failures: Failures, cause: unknown): NoReplyError {
-  const reports = [...failures].map(
-    ([url, { message }]) => `${shownAddress(url)}: ${message.slice(0, REASON_LENGTH_MAX)}`,
-  )
   const codes = [...new Set([...failures.values()].map(({ code }) => code))].sort()
-  return new NoReplyError(receipt, reports.length === 0 ? reason : `${reason} (${reports.join('; ')})`, codes, cause)
+  return new NoReplyError(receipt, withFailures(reason, failures), codes, cause)
 }

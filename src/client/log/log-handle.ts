@@ -9,8 +9,9 @@ import type { ClientSigner } from '../keys.ts'
 import type { ClientParts } from '../parts.ts'
 import { checkCommand } from './command.ts'
 import { fetchReply } from './fetch-reply.ts'
+import { queryLog } from './query.ts'
 
-/** Submits commands to a log from a client. Each command is one transaction, and concurrent ones have no order. */
+/** Uses a log from a client. Each command is one transaction, and concurrent ones have no order. */
 export interface LogHandle {
   /**
    * Orders a command of up to 32 KiB, like `EtalonClient.submit`. The bytes are copied at once.
@@ -25,6 +26,13 @@ export interface LogHandle {
    * @throws EtalonError `client/no-identity` without a key, the code of a refused receipt, and the errors of `submit`
    */
   invoke(command: Uint8Array, options?: CallOptions): Promise<Uint8Array>
+  /**
+   * Sends up to 32 KiB to the services' `query`, and returns the bytes that those of f + 1 voters gave. The read is
+   * linearizable, and writes nothing to the ledger. Without `timeoutMs`, it tries for the client's own `timeoutMs`.
+   * @throws EtalonError `client/no-identity` without a key, `client/no-quorum`, `reply/query-failed`, `reply/unusable`,
+   * or a refusal that f + 1 replicas gave
+   */
+  query(request: Uint8Array, options?: Pick<CallOptions, 'key' | 'signal' | 'timeoutMs'>): Promise<Uint8Array>
 }
 
 /** Implements `EtalonClient.log`. @throws EtalonError `client/bad-arguments` */
@@ -33,6 +41,7 @@ export function logHandle(parts: ClientParts, definition: ContractCalls | string
   return {
     submit: (command, options) => submit(parts, log, command, mergeOptions(defaults, options)),
     invoke: (command, options) => invoke(parts, log, command, mergeOptions(defaults, options)),
+    query: (request, options) => query(parts, log, request, mergeOptions(defaults, options)),
   }
 }
 
@@ -58,7 +67,7 @@ async function submit(
 
 async function invoke(parts: ClientParts, log: string, command: Uint8Array, options: CallOptions): Promise<Uint8Array> {
   checkCallOptions(options)
-  const signer = signerOf(parts, options)
+  const signer = signerOf(parts, options, 'invoke')
   const { clock } = parts.requests
   const startMs = clock.monotonicMs()
   const receipt = await submit(parts, log, command, options)
@@ -68,11 +77,18 @@ async function invoke(parts: ClientParts, log: string, command: Uint8Array, opti
   return await fetchReply(parts, { log, receipt, signer }, { signal, timeoutMs: leftMs })
 }
 
-function signerOf({ options: defaults }: ClientParts, { key, client }: CallOptions): ClientSigner {
+async function query(parts: ClientParts, log: string, request: Uint8Array, options: CallOptions): Promise<Uint8Array> {
+  checkCallOptions(options)
+  checkCommand(request, 'request')
+  const signer = signerOf(parts, options, 'query')
+  return await queryLog(parts, { log, bytes: new Uint8Array(request), signer }, options)
+}
+
+function signerOf({ options: defaults }: ClientParts, { key, client }: CallOptions, method: string): ClientSigner {
   const identity = key ?? (client === undefined ? defaults.identity : undefined)
   if (typeof identity === 'object' && 'signer' in identity) return identity.signer
   const remedy = "Pass a member's key as `identity` or `key`. A client with a token can only `submit`."
-  throw new EtalonError('client/no-identity', "`invoke` needs a key, because only a command's signer gets its reply", {
+  throw new EtalonError('client/no-identity', `\`${method}\` needs a key, because only the signer gets the reply`, {
     remedy,
   })
 }

@@ -37,15 +37,21 @@ export function examine(
   return { entry, args: parsed.value, ranAhead: undefined, readAhead: undefined }
 }
 
+/** Returns the refusal for an organization that has none of a method's roles. */
+export function lackedRole(
+  { roles }: Method,
+  caller: Pick<Caller, 'organization' | 'roles'>,
+): RuntimeRefusal | undefined {
+  if (roles === 'any' || roles.some((role) => caller.roles.includes(role))) return undefined
+  return { code: 'identity/not-authorized', detail: `${caller.organization} has none of the roles ${roles.join(', ')}` }
+}
+
 /** Checks the caller's roles and kind. Returns the caller if it may call the method, and otherwise the refusal. */
-export function authorized({ roles, kinds }: Method, caller: Caller | RuntimeRefusal): Caller | RuntimeRefusal {
+export function authorized(method: Method, caller: Caller | RuntimeRefusal): Caller | RuntimeRefusal {
   if ('code' in caller) return caller
-  if (roles !== 'any' && !roles.some((role) => caller.roles.includes(role))) {
-    return {
-      code: 'identity/not-authorized',
-      detail: `${caller.organization} has none of the roles ${roles.join(', ')}`,
-    }
-  }
+  const refusal = lackedRole(method, caller)
+  if (refusal !== undefined) return refusal
+  const { kinds } = method
   if (kinds !== undefined && !kinds.includes(caller.kind)) {
     return {
       code: 'identity/not-authorized',

@@ -87,7 +87,7 @@ export interface RuntimeOptions {
 }
 
 /** One version of a log of commands. */
-export type LogVersion = Pick<Contract, 'name' | 'version' | 'checkpointEvery'>
+export type LogVersion = Pick<Contract, 'name' | 'version' | 'checkpointEvery' | 'methods'>
 
 /** Description of all the contracts in a runtime. */
 export interface Description {

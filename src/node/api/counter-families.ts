@@ -50,6 +50,8 @@ export const COUNTER_FAMILIES: Readonly<Record<string, string>> = {
     'Ledger rows scrubbed, found damaged or repaired; scrub steps postponed after an error; and failed saves of the scrub files (`unsaved`)',
   search: 'Searches for the voters, and the answers, hints and connection changes that they skipped',
   sendRefused: 'Messages that could not be sent to a peer',
+  'service-queries':
+    'Runs of `query` in replicated services that answered or failed, pauses for their time share, and refused reads',
   'signatures-checked': 'Replica signatures checked',
   'signatures-made': 'Signatures made with the consensus key',
   snapshot: 'Snapshot parts fetched, transfer outcomes, and older snapshots retained for peers',

@@ -5,7 +5,9 @@ import { PROBES } from './health.ts'
 import type { RouteModules } from './modules.ts'
 import { isPublicRead, isPublicRecord } from './public-instruments.ts'
 import { requireReader } from './readers.ts'
+import { REPLY_ROUTE } from './replies.ts'
 import type { ProvenValue } from './responses.ts'
+import { SERVICE_QUERY_ROUTE } from './service-queries.ts'
 
 /** Routes whose responses can include free-text problem descriptions. */
 const REPORTS = [...PROBES, '/v1/status']
@@ -27,12 +29,15 @@ const OPEN_ROUTES = [
   '*',
 ]
 
+/** Routes that require a member's signature themselves, even if reads are open. */
+const SIGNED_ROUTES = [REPLY_ROUTE, SERVICE_QUERY_ROUTE]
+
 /**
  * Restricts all routes except the known public ones to members and token holders.
  * @param pages the routes of the dashboard's files
  */
 export function restrictReads(app: FastifyInstance, modules: RouteModules, pages: readonly string[]): void {
-  const open = new Set([...OPEN_ROUTES, ...pages])
+  const open = new Set([...OPEN_ROUTES, ...SIGNED_ROUTES, ...pages])
   const publicReads = new WeakSet<FastifyRequest>()
   // `preParsing` runs after rate limiting, which bounds the signature checks, and before the body is read.
   app.addHook('preParsing', async (request) => {

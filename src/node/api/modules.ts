@@ -9,6 +9,7 @@ import type { Replica, ReplicaContext, Submitter } from '../../replica/index.ts'
 import type { Attester } from './attester.ts'
 import type { HeightGate } from './height-gate.ts'
 import { ProblemError } from './problems.ts'
+import type { QuerySource } from './query-source.ts'
 import type { ReplySource } from './reply-source.ts'
 import type { ViewLinks } from './responses.ts'
 import type { LogsStatus } from './service-status.ts'
@@ -47,6 +48,7 @@ export interface ApiModules {
   readonly attester?: Attester | undefined
   /** The replies of the node's replicated services. */
   readonly replies?: ReplySource
+  readonly queries?: QuerySource
   /** All counters by name. */
   readonly counters: () => Iterable<readonly [string, number]>
   /** Returns the client name that a bearer token belongs to. */

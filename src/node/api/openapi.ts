@@ -107,6 +107,13 @@ const ANSWERS: Readonly<Record<string, Answer<keyof typeof TAGS>>> = {
     schema: ref('CommandReply'),
     problems: [...READ, 'reply/pending', 'reply/no-service', 'reply/not-kept', 'reply/unusable'],
   },
+  'post /v1/logs/{log}/query': {
+    id: 'queryService',
+    tag: 'Reads',
+    schema: ref('CommandReply'),
+    problems: [...READ, 'api/too-large', 'identity/not-authorized', 'reply/pending', 'reply/no-service'],
+    body: { ...ENCODED, description: "Up to 32 KiB for the service's `query`" },
+  },
   'get /v1/state/{key}': {
     id: 'getState',
     tag: 'Reads',

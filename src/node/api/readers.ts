@@ -36,6 +36,17 @@ export async function requireReader(
 }
 
 /**
+ * Verifies a request's signature, but not whose key made it.
+ * @throws ProblemError `api/unauthorized`
+ */
+export function requireSignature(modules: RouteModules, request: FastifyRequest): SignedRead {
+  const read = parseSignedRead(request.headers.authorization ?? '')
+  if (read === undefined) throw refusal('this read needs the signature of a member, and a token does not suffice')
+  verify(modules, read, signedPaths(request))
+  return read
+}
+
+/**
  * Requires the reader to be a member or client of this replica's own organization.
  * @throws ProblemError `api/unauthorized`
  */
@@ -58,14 +69,17 @@ export function isStillReader(modules: RouteModules, { headers }: FastifyRequest
 
 /** Returns the organization that a token or key belongs to now. It does not verify the signature. */
 function organizationOf(modules: RouteModules, authorization: string): string {
-  const { context, ledger } = modules
   const read = parseSignedRead(authorization)
-  if (read === undefined) {
-    if (/^Bearer /i.test(authorization) && clientOf(modules, authorization).client !== undefined) {
-      return context.organization
-    }
-    throw refusal('this read needs a bearer token or the signature of a member')
+  if (read !== undefined) return memberOf(modules, read).organization
+  if (/^Bearer /i.test(authorization) && clientOf(modules, authorization).client !== undefined) {
+    return modules.context.organization
   }
+  throw refusal('this read needs a bearer token or the signature of a member')
+}
+
+/** Returns the member that a key belongs to now. @throws ProblemError `api/unauthorized` */
+export function memberOf(modules: RouteModules, read: SignedRead): KeyRecord {
+  const { context, ledger } = modules
   const key = keyRecord(modules, read.publicKey)
   if (key === undefined || key.keyType !== read.keyType) throw refusal('the key does not belong to a member')
   if (key.retired) throw refusal('the key is retired')
@@ -73,7 +87,7 @@ function organizationOf(modules: RouteModules, authorization: string): string {
   if (key.organization !== context.organization && expulsionOf(ledger, key.organization) !== undefined) {
     throw refusal("the key's organization was expelled")
   }
-  return key.organization
+  return key
 }
 
 function verify({ context, replica }: RouteModules, read: SignedRead, paths: readonly string[]): void {

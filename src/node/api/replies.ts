@@ -1,19 +1,13 @@
-import {
-  createCipheriv,
-  createPublicKey,
-  diffieHellman,
-  generateKeyPairSync,
-  hkdfSync,
-  type KeyObject,
-} from 'node:crypto'
 import type { FastifyInstance } from 'fastify'
 import Type from 'typebox'
-import { REPLY_KEY_BYTES, REPLY_NONCE, replyKeyInfo } from '../../protocol/codec/encrypted-reply.ts'
 import { parseSignedRead } from '../../protocol/codec/signed-read.ts'
+import { encrypted, Recipient } from './encrypt-reply.ts'
 import { observerMark, type RouteModules } from './modules.ts'
 import { ProblemError } from './problems.ts'
 import { requireReader } from './readers.ts'
 import type { CommandReply } from './responses.ts'
+
+export const REPLY_ROUTE = '/v1/logs/:log/replies/:id'
 
 interface Route {
   readonly Reply: CommandReply
@@ -29,7 +23,7 @@ const schema = {
   }),
   querystring: Type.Object({
     minHeight: Type.String({ pattern: '^[1-9][0-9]{0,14}$', description: "height in the transaction's receipt" }),
-    recipient: Type.String({ pattern: '^[0-9a-f]{64}$', description: 'X25519 public key to encrypt the reply to' }),
+    recipient: Recipient,
     command: Type.Optional(
       Type.String({ pattern: '^[0-9]{1,4}$', description: 'index of the command in its transaction; defaults to 0' }),
     ),
@@ -41,7 +35,7 @@ const schema = {
  * the signature to a replica's id would not do, because a faulty replica can claim another's id.
  */
 export function replyRoutes(app: FastifyInstance, modules: RouteModules): void {
-  app.get<Route>('/v1/logs/:log/replies/:id', { schema }, async (request, response) => {
+  app.get<Route>(REPLY_ROUTE, { schema }, async (request, response) => {
     const { params, query, headers } = request
     const hangUp = new AbortController()
     response.raw.once('close', () => hangUp.abort())
@@ -57,24 +51,4 @@ export function replyRoutes(app: FastifyInstance, modules: RouteModules): void {
     const reply = await modules.replies.get(wanted, hangUp.signal)
     return { height, ...encrypted(reply, Buffer.from(query.recipient, 'hex')), ...observerMark(modules) }
   })
-}
-
-/** @throws ProblemError `api/invalid-request` */
-function encrypted(reply: Uint8Array, recipient: Buffer): Pick<CommandReply, 'ephemeral' | 'ciphertext'> {
-  const { publicKey, privateKey } = generateKeyPairSync('x25519')
-  const ephemeral = publicKey.export({ format: 'der', type: 'spki' }).subarray(-REPLY_KEY_BYTES)
-  const info = replyKeyInfo(ephemeral, recipient)
-  const key = new Uint8Array(hkdfSync('sha256', sharedSecret(privateKey, recipient), '', info, REPLY_KEY_BYTES))
-  const cipher = createCipheriv('chacha20-poly1305', key, REPLY_NONCE)
-  const ciphertext = Buffer.concat([cipher.update(reply), cipher.final(), cipher.getAuthTag()])
-  return { ephemeral: ephemeral.toString('hex'), ciphertext: ciphertext.toString('base64') }
-}
-
-function sharedSecret(privateKey: KeyObject, recipient: Buffer): Buffer {
-  try {
-    const key = { kty: 'OKP', crv: 'X25519', x: recipient.toString('base64url') }
-    return diffieHellman({ privateKey, publicKey: createPublicKey({ key, format: 'jwk' }) })
-  } catch {
-    throw new ProblemError('api/invalid-request', '`recipient` is not a usable X25519 public key')
-  }
 }

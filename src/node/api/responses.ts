@@ -197,9 +197,9 @@ export interface QueryResult<Value = unknown> extends AtHeight, ObserverMark {
   readonly value: Value
 }
 
-/** A service's reply to a command, without a proof. */
+/** A service's reply to a command or a query, without a proof. */
 export interface CommandReply extends ObserverMark {
-  /** The height that the request named, which the service has applied. */
+  /** A height that the service has applied. For a command, it is the one that the request named. */
   readonly height: Height
   /** The replica's X25519 public key for this response, in hexadecimal. */
   readonly ephemeral: string

@@ -13,6 +13,7 @@ import { completed, type Document } from './openapi.ts'
 import { operationRoutes } from './operations.ts'
 import { readRoutes } from './reads.ts'
 import { replyRoutes } from './replies.ts'
+import { serviceQueryRoutes } from './service-queries.ts'
 import { transactionRoutes } from './transactions.ts'
 
 /**
@@ -30,6 +31,7 @@ export async function registerRoutes(app: FastifyInstance, modules: RouteModules
   readRoutes(app, modules)
   chainRoutes(app, modules)
   replyRoutes(app, modules)
+  serviceQueryRoutes(app, modules)
   eventRoutes(app, modules)
   operationRoutes(app, modules)
   healthRoutes(app, modules)

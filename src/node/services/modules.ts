@@ -2,6 +2,7 @@ import { errorMessage } from '../../base/thrown.ts'
 import type { Clock, Logger } from '../../protocol/ports.ts'
 import type { CallModules } from '../embedded/index.ts'
 import type { CheckpointFiles } from './checkpoints/files.ts'
+import type { ServiceQueries } from './queries/service-queries.ts'
 import type { LogRegistry } from './registry/log-registry.ts'
 import type { ServiceReplies } from './replies/service-replies.ts'
 
@@ -11,6 +12,7 @@ export interface ServiceModules extends CallModules {
   readonly logger: Logger
   readonly checkpoints: CheckpointFiles
   readonly replies: ServiceReplies
+  readonly queries: ServiceQueries
   readonly logs: LogRegistry
 }
 

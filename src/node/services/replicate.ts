@@ -2,11 +2,12 @@ import { EtalonError } from '../../base/errors.ts'
 import { badOption } from '../../client/calls/call-options.ts'
 import { isLog } from '../../contracts/engine/is-log.ts'
 import { type CommandLog, codeHashOf } from '../../contracts/index.ts'
+import { callerOf } from './log-writer.ts'
 import type { ServiceModules } from './modules.ts'
 import { Service } from './service.ts'
 import type { LogPosition, ReplicatedService, ReplicateOptions } from './types.ts'
 
-const OPTIONS: readonly string[] = ['after', 'apply', 'save', 'load', 'onHalt', 'client', 'key']
+const OPTIONS: readonly string[] = ['after', 'apply', 'save', 'load', 'query', 'onHalt', 'client', 'key']
 
 /**
  * Implements `Node.replicate`.
@@ -20,10 +21,11 @@ export function replicate<Reply>(
   checkLog(modules, log)
   if (typeof options?.apply !== 'function')
     throw badOption('apply', options?.apply, 'a function that returns one reply per command')
-  // A misspelt `after` would apply the whole log again.
-  const unknown = Object.keys(options).find((name) => !OPTIONS.includes(name))
+  // A misspelt `after` would apply the whole log again. An instance of a class has fields of its own.
+  const isLiteral = [Object.prototype, null].includes(Object.getPrototypeOf(options))
+  const unknown = isLiteral ? Object.keys(options).find((name) => !OPTIONS.includes(name)) : undefined
   if (unknown !== undefined) throw badOption('option', unknown, `only ${OPTIONS.join(', ')}`)
-  for (const name of ['save', 'load', 'onHalt'] as const) {
+  for (const name of ['save', 'load', 'query', 'onHalt'] as const) {
     if (options[name] !== undefined && typeof options[name] !== 'function')
       throw badOption(name, options[name], 'a function')
   }
@@ -33,17 +35,15 @@ export function replicate<Reply>(
     throw badOption(missing, undefined, `a function, because ${log.name} ${checkpointed.version} has checkpoints`)
   if (modules.tip.isClosed) throw new EtalonError('replica/stopping', 'the node has stopped')
   // The functions may be methods of a class.
-  const [apply, save, load] = [options.apply.bind(options), options.save?.bind(options), options.load?.bind(options)]
-  const checkpoints = checkpointed && { save, load }
-  const given = {
-    ...options,
-    apply,
-    save: undefined,
-    load: undefined,
-    ...checkpoints,
+  const service = new Service(modules, log.name, {
+    ...callerOf(options),
     after: positionOf(options.after),
-  }
-  const service = new Service(modules, log.name, given)
+    apply: options.apply.bind(options),
+    save: checkpointed && options.save?.bind(options),
+    load: checkpointed && options.load?.bind(options),
+    query: options.query?.bind(options),
+    onHalt: options.onHalt?.bind(options),
+  })
   return {
     submit: (command, given) => service.submit(command, given),
     sync: (given) => service.sync(given),

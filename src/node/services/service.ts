@@ -11,6 +11,7 @@ import { type LogEntry, LogReader, type LogSegment } from './log-reader.ts'
 import { logVersionAt } from './log-version.ts'
 import { callerOf, LogWriter } from './log-writer.ts'
 import { type ServiceModules, textOf } from './modules.ts'
+import type { QueryRunner } from './queries/query-runner.ts'
 import { reportOf } from './registry/service-report.ts'
 import type { ServiceSlot } from './registry/service-slot.ts'
 import type { ReplySink } from './replies/service-replies.ts'
@@ -33,7 +34,7 @@ const isPromise = (reply: unknown): reply is PromiseLike<unknown> =>
  *
  * Invariants:
  * - `apply` runs once per block with commands, in order of height, unless a loaded checkpoint includes that block.
- * - `apply`, `save` and `load` never run concurrently.
+ * - `apply`, `save`, `load` and `query` never run concurrently.
  * - No `apply` starts after the service has ended, and every command and sync is settled once the last has returned.
  */
 export class Service<Reply> {
@@ -45,6 +46,7 @@ export class Service<Reply> {
   readonly #ending = new AbortController()
   readonly #writer: LogWriter
   readonly #replies: ReplySink
+  readonly #queries: QueryRunner | undefined
   readonly #slot: ServiceSlot
   readonly #syncs = new Set<Sync>()
   readonly #unobserve: () => void
@@ -71,7 +73,9 @@ export class Service<Reply> {
     this.#position = options.after?.height ?? 0
     this.#replies = modules.replies.open(log, this.#position)
     this.#reader = this.#readerAfter(options.after ?? undefined)
-    const { save } = options
+    const { query, save } = options
+    const position = () => ({ height: this.#position, version: logVersionAt(modules, log, this.#position).version })
+    this.#queries = query && modules.queries.open({ log, query, position, sync: (given) => this.sync(given) })
     const onDiverged = (error: EtalonError): void => this.#halt(error)
     this.#checkpointer =
       save && new Checkpointer(modules, { log, save, after: this.#position, signal: this.#ending.signal, onDiverged })
@@ -155,7 +159,7 @@ export class Service<Reply> {
       if (this.#ended === undefined || this.#applying.length > 0) this.#halt(error, [])
     }
     this.#backfilling?.end()
-    await this.#checkpointer?.close()
+    await this.#exclusive(async () => await this.#checkpointer?.close())
   }
 
   /** Loads the network's stable checkpoint, if it has one. A ledger that is behind cannot tell. */
@@ -174,18 +178,31 @@ export class Service<Reply> {
     this.#advance(this.#position)
     // The service may have stopped between applying a block and saving it.
     if (after !== undefined && after === this.#options.after && checkpointer?.isDue(after.height))
-      await checkpointer.save(after)
+      await this.#exclusive(() => checkpointer.save(after))
     while (this.#ended === undefined) {
       const segment = await this.#reader.next(checkpointer?.nextAfter(this.#position) ?? Number.POSITIVE_INFINITY)
-      if (this.#ended !== undefined) return
-      const { hash, header } = segment.sealed
-      const { height } = header
-      if (segment.entries.length > 0) await this.#apply(segment)
-      if (segment.entries.length > 0) this.#slot.position = height
-      this.#advance(height)
-      checkpointer?.note(height, segment.isIdle)
-      if (checkpointer?.isDue(height)) await checkpointer.save({ height, hash })
+      await this.#exclusive(() => this.#take(segment))
     }
+  }
+
+  /** Applies a block, and does what is due after it. */
+  async #take(segment: LogSegment): Promise<void> {
+    if (this.#ended !== undefined) return
+    const checkpointer = this.#checkpointer
+    const { hash, header } = segment.sealed
+    const { height, timeMs } = header
+    const hasCommands = segment.entries.length > 0
+    if (hasCommands) await this.#apply(segment)
+    if (hasCommands) this.#slot.position = height
+    this.#advance(height)
+    if (hasCommands) await this.#queries?.applied(timeMs)
+    checkpointer?.note(height, segment.isIdle)
+    if (checkpointer?.isDue(height)) await checkpointer.save({ height, hash })
+  }
+
+  /** Runs work on the program's state while no query does. */
+  #exclusive(work: () => Promise<void>): Promise<void> {
+    return this.#queries?.exclusive(work) ?? work()
   }
 
   /** Replaces the state with the newest stable checkpoint. @returns its block, or `undefined` if there is none to load */
@@ -202,14 +219,16 @@ export class Service<Reply> {
       this.#loading = `it is loading checkpoint ${height}`
       try {
         await this.#checkpointer?.forget()
-        signal.throwIfAborted()
-        await load(held.read(), { height, hash, version: logVersionAt(modules, log, height).version })
+        await this.#exclusive(async () => {
+          signal.throwIfAborted()
+          await load(held.read(), { height, hash, version: logVersionAt(modules, log, height).version })
+          this.#position = height
+        })
       } catch (cause) {
         held.release()
         throw this.#applyError(`\`load\` failed at block ${height}: ${textOf(cause)}`, cause)
       }
       modules.logger.info({ log, height, bytes: checkpoint.size }, 'a replicated service loaded a checkpoint')
-      this.#position = height
       this.#slot.position = height
       this.#checkpointer?.adopt(checkpoint, held)
       this.#writer.skipTo(height)
@@ -324,6 +343,7 @@ export class Service<Reply> {
     this.#unobserve()
     this.#reader.close()
     this.#replies.close()
+    this.#queries?.close()
     this.#writer.end(error, this.#applying)
     for (const { reject } of this.#syncs) reject(error)
   }

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto'
 import { once } from 'node:events'
 import { get as httpGet, type IncomingMessage } from 'node:http'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
@@ -121,13 +122,15 @@ it("every route except the public routes and the submission routes needs a token
   const closed = Object.entries(paths).filter(([route]) => ![...OPEN, ...SUBMISSIONS].includes(route))
   expect(closed.length).toBeGreaterThanOrEqual(9)
   for (const [route, methods] of closed) {
-    const isReply = route.includes('/replies/')
-    const ofReply = isReply ? `?minHeight=1&recipient=${'9'.repeat(64)}` : ''
+    const isReply = route.startsWith('/v1/logs/')
+    const digest = createHash('sha256').update('{}').digest('hex')
+    const ofReply = isReply ? `?minHeight=1&recipient=${'9'.repeat(64)}&digest=${digest}` : ''
     const query = queries[route] ?? ofReply
     const path =
       route.replace(/\{(\w+)\}/g, (_, name: string) => (name === 'log' ? 'orders' : (values[name] ?? ''))) + query
     const status = async (headers: Record<string, string>) => {
-      const response = await ('post' in methods ? post(`${url}${path}`, '{}', headers) : get(path, headers))
+      const sent = isReply ? { ...headers, 'content-type': 'application/octet-stream' } : headers
+      const response = await ('post' in methods ? post(`${url}${path}`, '{}', sent) : get(path, headers))
       await response.body?.cancel()
       return response.status
     }

@@ -56,6 +56,7 @@ const ROUTES = [
   'GET /v1/views',
   'POST /v1/attestations/{system}/{version}',
   'POST /v1/calls/{contract}/{method}',
+  'POST /v1/logs/{log}/query',
   'POST /v1/query/{contract}/{query}',
   'POST /v1/transactions',
   'POST /v1/transactions/batch',

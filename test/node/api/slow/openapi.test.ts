@@ -162,7 +162,9 @@ describe('the OpenAPI document', () => {
     await expect(log.invoke(utf8('early'))).rejects.toMatchObject({ reportedCodes: ['reply/no-service'] })
     const service = voter.replicate(orders, {
       apply: ({ commands }) => commands.map(({ bytes }) => (bytes.length > 0 ? bytes : null)),
+      query: (request) => request,
     })
+    expect(await log.query(Uint8Array.of(2))).toEqual(Uint8Array.of(2))
     expect(await log.invoke(Uint8Array.of(1))).toEqual(Uint8Array.of(1))
     await expect(log.invoke(new Uint8Array())).rejects.toMatchObject({ reportedCodes: ['reply/unusable'] })
     await service.stop()
