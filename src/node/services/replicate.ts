@@ -1,13 +1,11 @@
 import { EtalonError } from '../../base/errors.ts'
 import { badOption } from '../../client/calls/call-options.ts'
-import { isLog } from '../../contracts/engine/is-log.ts'
 import { type CommandLog, codeHashOf } from '../../contracts/index.ts'
 import { callerOf } from './log-writer.ts'
 import type { ServiceModules } from './modules.ts'
 import { Service } from './service.ts'
+import { checkDefinition, checkOptions } from './service-rules.ts'
 import type { LogPosition, ReplicatedService, ReplicateOptions } from './types.ts'
-
-const OPTIONS: readonly string[] = ['after', 'apply', 'save', 'load', 'query', 'onHalt', 'client', 'key']
 
 /**
  * Implements `Node.replicate`.
@@ -19,20 +17,8 @@ export function replicate<Reply>(
   options: ReplicateOptions<Reply>,
 ): ReplicatedService<Reply> {
   checkLog(modules, log)
-  if (typeof options?.apply !== 'function')
-    throw badOption('apply', options?.apply, 'a function that returns one reply per command')
-  // A misspelt `after` would apply the whole log again. An instance of a class has fields of its own.
-  const isLiteral = [Object.prototype, null].includes(Object.getPrototypeOf(options))
-  const unknown = isLiteral ? Object.keys(options).find((name) => !OPTIONS.includes(name)) : undefined
-  if (unknown !== undefined) throw badOption('option', unknown, `only ${OPTIONS.join(', ')}`)
-  for (const name of ['save', 'load', 'query', 'onHalt'] as const) {
-    if (options[name] !== undefined && typeof options[name] !== 'function')
-      throw badOption(name, options[name], 'a function')
-  }
   const checkpointed = modules.runtime.logs.find((it) => it.name === log.name && it.checkpointEvery !== undefined)
-  const missing = (['save', 'load'] as const).find((name) => options[name] === undefined)
-  if (checkpointed !== undefined && missing !== undefined)
-    throw badOption(missing, undefined, `a function, because ${log.name} ${checkpointed.version} has checkpoints`)
+  checkOptions(options, checkpointed)
   if (modules.tip.isClosed) throw new EtalonError('replica/stopping', 'the node has stopped')
   // The functions may be methods of a class.
   const service = new Service(modules, log.name, {
@@ -52,8 +38,7 @@ export function replicate<Reply>(
 }
 
 function checkLog({ context, runtime }: ServiceModules, log: CommandLog): void {
-  if (log?.methods === undefined || log.queries === undefined || !isLog(log))
-    throw badOption('log', log?.name ?? log, 'the result of `defineLog`')
+  checkDefinition(log)
   const hash = codeHashOf(log, context.suite)
   if (runtime.versions.some(({ name, code }) => name === log.name && code === hash)) return
   const remedy = 'Pass the same definition in `contracts`, on every replica.'

@@ -15,6 +15,7 @@ import type { QueryRunner } from './queries/query-runner.ts'
 import { reportOf } from './registry/service-report.ts'
 import type { ServiceSlot } from './registry/service-slot.ts'
 import type { ReplySink } from './replies/service-replies.ts'
+import { repliesProblem } from './service-rules.ts'
 import type { CommandOptions, LogPosition, ReplicateOptions } from './types.ts'
 
 /** A call of `sync`. */
@@ -25,9 +26,6 @@ interface Sync {
   readonly reject: (error: unknown) => void
   cancelRead?: () => void
 }
-
-const isPromise = (reply: unknown): reply is PromiseLike<unknown> =>
-  typeof (reply as Partial<PromiseLike<unknown>> | null | undefined)?.then === 'function'
 
 /**
  * Runs a program's `apply` on the blocks of a log, and passes the replies to the callers.
@@ -283,18 +281,8 @@ export class Service<Reply> {
     } catch (cause) {
       throw this.#applyError(`\`apply\` failed at block ${height}: ${textOf(cause)}`, cause)
     }
-    if (!Array.isArray(replies) || replies.length !== count) {
-      const returned = Array.isArray(replies) ? `${replies.length} replies` : 'no array of replies'
-      throw this.#applyError(`\`apply\` returned ${returned} for the ${count} commands of block ${height}`)
-    }
-    if (replies.some(isPromise)) {
-      // Nobody else awaits them, so a rejection would end the process.
-      for (const reply of replies) if (isPromise(reply)) reply.then(undefined, () => undefined)
-      const advice = 'Await each command before the next, and return the values'
-      throw this.#applyError(
-        `\`apply\` returned a promise as a reply in block ${height}, so commands could overlap. ${advice}`,
-      )
-    }
+    const problem = repliesProblem(replies, count, height)
+    if (problem !== undefined) throw this.#applyError(problem)
     this.#applying = []
     this.#replies.keep({ timeMs, entries, starts, replies })
     for (const [index, { id }] of entries.entries()) this.#writer.reply(id, replies, starts[index] as number)
