@@ -6,6 +6,7 @@ import type { BackfillOptions } from '../feed/backfill.ts'
 import type { GatewayBenchOptions } from '../gateway.ts'
 import { restrictToCores } from '../process-family.ts'
 import { BenchError } from '../report/bench-error.ts'
+import type { ServiceReadsOptions } from '../service-reads/main.ts'
 
 import { integer, number } from './arguments.ts'
 
@@ -145,6 +146,20 @@ export function addApplicationCommands(program: Command): void {
     .action(async (flags: { readonly seconds: number }) => {
       const { benchPrograms } = await import('../programs/main.ts')
       printJson(await benchPrograms(flags))
+    })
+
+  program
+    .command('service-reads')
+    .description("query and invoke of a replicated service in both SDKs, and the reads' linearizability beside writes")
+    .option('--callers <n>', 'concurrent reads', integer(1, 1_000), 16)
+    .option('--seconds <s>', 'measured time of each part', number(1, 600), 10)
+    .option('--warm-up <s>', 'time before each part', number(0, 600), 5)
+    .option('--repeat <n>', 'alternating runs of query and invoke', integer(0, 100), 3)
+    .option('--writes <n>', 'writes per second in the last parts', number(1, 100_000), 1_000)
+    .action(async (flags: ServiceReadsOptions) => {
+      const result = await (await import('../service-reads/main.ts')).benchServiceReads(flags, say)
+      printJson(result)
+      if (result.problem !== undefined) process.exitCode = 1
     })
 
   program

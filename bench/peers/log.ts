@@ -48,7 +48,7 @@ async function found(sites: Sites, folder: string): Promise<readonly string[]> {
   })
 }
 
-function nextMessage<T>(host: ChildProcess): Promise<T> {
+export function nextMessage<T>(host: ChildProcess): Promise<T> {
   return new Promise((resolve, reject) => {
     const fail = (): void => reject(new BenchError('a program with an embedded replica stopped'))
     if (!host.connected) fail()
