@@ -8,6 +8,7 @@ import { passesGate } from './ed25519-gate.ts'
 import { KeyCache } from './key-cache.ts'
 import { type GoodSignature, goodSignature } from './known-answers.ts'
 import { sha256 } from './native-sha256.ts'
+import { generateX25519 } from './native-x25519.ts'
 import { nobleSuite } from './noble.ts'
 import { isLowSignature } from './p256.ts'
 import type { CryptoSuite } from './suite.ts'
@@ -117,7 +118,7 @@ const sodium = loadSodium()
 
 export function suiteOf(native: SodiumNative | undefined): CryptoSuite {
   if (native === undefined) {
-    return { sha256, verifyEd25519: verifyEd25519OpenSsl, verifyP256, verifyEcdsa }
+    return { sha256, verifyEd25519: verifyEd25519OpenSsl, verifyP256, verifyEcdsa, generateX25519 }
   }
   return {
     sha256,
@@ -127,6 +128,7 @@ export function suiteOf(native: SodiumNative | undefined): CryptoSuite {
     },
     verifyP256,
     verifyEcdsa,
+    generateX25519,
   }
 }
 

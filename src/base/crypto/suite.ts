@@ -1,5 +1,12 @@
 import type { EcdsaScheme } from './ecdsa.ts'
 
+/** A key pair for one key exchange. */
+export interface ExchangeKey {
+  readonly publicKey: Uint8Array
+  /** @throws if the other key is malformed, or of small order */
+  sharedSecret(otherPublicKey: Uint8Array): Uint8Array
+}
+
 /**
  * The cryptographic primitives needed for verification. There are two implementations, tested to be equivalent:
  * `native` for nodes, and `noble` for browsers and as the reference.
@@ -27,4 +34,7 @@ export interface CryptoSuite {
    * throws.
    */
   verifyEcdsa(scheme: EcdsaScheme, publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean
+
+  /** Generates an X25519 key pair, faster than noble does. @internal */
+  generateX25519?(): ExchangeKey
 }

@@ -60,12 +60,12 @@ export async function fetchReply(
 const isDisagreement = (error: unknown): boolean => error instanceof EtalonError && error.code === 'client/no-quorum'
 
 async function askVoters(
-  { queries, requests }: ClientParts,
+  { queries, requests, suite }: ClientParts,
   { log, receipt, signer }: OrderedCommand,
   failures: Failures,
   signal: AbortSignal,
 ): Promise<Uint8Array> {
-  const keys = replyKeys()
+  const keys = replyKeys(suite)
   const query = `minHeight=${receipt.height}&recipient=${toHex(keys.publicKey)}`
   const path = `/v1/logs/${encodeURIComponent(log)}/replies/${receipt.transaction}?${query}`
   const authorization = await requests.readSigner.header(signer, path, await requests.networkClock.nowMs())

@@ -92,7 +92,7 @@ class ServiceRead {
   async #round(windowMs: number, viewKnown: Promise<void>, signal: AbortSignal): Promise<number> {
     const { requests } = this.#parts
     const { clock } = requests
-    const keys = replyKeys()
+    const keys = replyKeys(this.#parts.suite)
     const { path, question } = await this.#request(keys, windowMs)
     const stragglers = Promise.withResolvers<void>()
     const [cancelRound, answered] = [new AbortController(), new Set<string>()]

@@ -1,12 +1,8 @@
-import {
-  createCipheriv,
-  createPublicKey,
-  diffieHellman,
-  generateKeyPairSync,
-  hkdfSync,
-  type KeyObject,
-} from 'node:crypto'
+import { createCipheriv, hkdfSync } from 'node:crypto'
 import Type from 'typebox'
+import { toHex } from '../../base/bytes.ts'
+import { generateX25519 } from '../../base/crypto/native-x25519.ts'
+import type { ExchangeKey } from '../../base/crypto/suite.ts'
 import { REPLY_KEY_BYTES, REPLY_NONCE, replyKeyInfo } from '../../protocol/codec/encrypted-reply.ts'
 import { ProblemError } from './problems.ts'
 import type { CommandReply } from './responses.ts'
@@ -19,19 +15,17 @@ export const Recipient = Type.String({
 
 /** @throws ProblemError `api/invalid-request` */
 export function encrypted(reply: Uint8Array, recipient: Buffer): Pick<CommandReply, 'ephemeral' | 'ciphertext'> {
-  const { publicKey, privateKey } = generateKeyPairSync('x25519')
-  const ephemeral = publicKey.export({ format: 'der', type: 'spki' }).subarray(-REPLY_KEY_BYTES)
-  const info = replyKeyInfo(ephemeral, recipient)
-  const key = new Uint8Array(hkdfSync('sha256', sharedSecret(privateKey, recipient), '', info, REPLY_KEY_BYTES))
+  const ephemeral = generateX25519()
+  const info = replyKeyInfo(ephemeral.publicKey, recipient)
+  const key = new Uint8Array(hkdfSync('sha256', sharedSecret(ephemeral, recipient), '', info, REPLY_KEY_BYTES))
   const cipher = createCipheriv('chacha20-poly1305', key, REPLY_NONCE)
   const ciphertext = Buffer.concat([cipher.update(reply), cipher.final(), cipher.getAuthTag()])
-  return { ephemeral: ephemeral.toString('hex'), ciphertext: ciphertext.toString('base64') }
+  return { ephemeral: toHex(ephemeral.publicKey), ciphertext: ciphertext.toString('base64') }
 }
 
-function sharedSecret(privateKey: KeyObject, recipient: Buffer): Buffer {
+function sharedSecret(own: ExchangeKey, recipient: Uint8Array): Uint8Array {
   try {
-    const key = { kty: 'OKP', crv: 'X25519', x: recipient.toString('base64url') }
-    return diffieHellman({ privateKey, publicKey: createPublicKey({ key, format: 'jwk' }) })
+    return own.sharedSecret(recipient)
   } catch {
     throw new ProblemError('api/invalid-request', '`recipient` is not a usable X25519 public key')
   }

@@ -1,4 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
+import { nobleSuite } from '../../../src/base/crypto/noble.ts'
 import { COMMAND_BYTES_MAX } from '../../../src/client/log/command.ts'
 import { defineLog } from '../../../src/contracts/index.ts'
 import { type ClientOptions, EtalonClient, ed25519Signer, type MemberKey } from '../../../src/entries/client.ts'
@@ -126,6 +127,11 @@ describe('query', () => {
     await expect(log.query(new Uint8Array(COMMAND_BYTES_MAX + 1))).rejects.toMatchObject({
       code: 'transaction/too-large',
     })
+  })
+
+  it("works with a browser's cryptography", async () => {
+    for (const id of [0, 1]) serve(id, (request) => request)
+    expect(textOf(await connect({ suite: nobleSuite }).query(bytesOf('echo')))).toBe('echo')
   })
 
   it('outvotes a liar, and does not count an observer as its witness', async () => {
