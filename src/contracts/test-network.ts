@@ -1,4 +1,3 @@
-import { assert } from '../base/assert.ts'
 import { fromUtf8, toHex, utf8 } from '../base/bytes.ts'
 import { nobleSuite } from '../base/crypto/noble.ts'
 import { EtalonError } from '../base/errors.ts'
@@ -13,7 +12,7 @@ import { MemoryState } from './debug/memory-state.ts'
 import { ObservedDeployments } from './debug/observed-deployments.ts'
 import { type DebugOptions, Observer } from './debug/observer.ts'
 import type { TestArguments, TestMethod } from './debug/test-calls.ts'
-import { genesisOf, type TestCaller, type TestGenesisOptions, TestMembers } from './debug/test-genesis.ts'
+import { advanced, genesisOf, type TestCaller, type TestGenesisOptions, TestMembers } from './debug/test-genesis.ts'
 import type { RefusalInfo } from './engine/callers.ts'
 import { faultAdvice } from './engine/canonical.ts'
 import type { Contract, Json } from './engine/contract.ts'
@@ -153,8 +152,7 @@ export class TestNetwork<const C extends readonly (Contract | string)[] = readon
 
   /** Advances the clock. As in a real network, queries see the new time only after the next call. */
   advance(ms: number): void {
-    assert(Number.isSafeInteger(ms) && ms >= 0, `expected a whole number of ms that is not negative, got ${ms}`)
-    this.#timeMs += ms
+    this.#timeMs = advanced(this.#timeMs, ms)
   }
 
   /**

@@ -1,3 +1,4 @@
+import { assert } from '../../base/assert.ts'
 import { toHex, utf8 } from '../../base/bytes.ts'
 import { nobleSuite } from '../../base/crypto/noble.ts'
 import { EtalonError } from '../../base/errors.ts'
@@ -77,6 +78,12 @@ export function genesisOf(contracts: readonly Contract[], options: TestGenesisOp
     parameters: DEFAULT_PARAMETERS,
     contracts: Object.fromEntries(named.filter((entry): entry is [string, string] => entry[1] !== null)),
   }
+}
+
+/** Returns a test network's time after a step forward. */
+export function advanced(timeMs: TimeMs, ms: number): TimeMs {
+  assert(Number.isSafeInteger(ms) && ms >= 0, `expected a whole number of ms that is not negative, got ${ms}`)
+  return timeMs + ms
 }
 
 /** Makes the transactions of a test network's members. They are not signed. */
