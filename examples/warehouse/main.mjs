@@ -25,6 +25,10 @@ const replies = await Promise.all(Array.from({ length: Number(count) }, (_, n) =
 const refused = replies.filter((reply) => 'refused' in reply).length
 console.log(`${replies.length - refused} orders were filled, and ${refused} refused`)
 
+// A remote client reads the stock without a block, and trusts no single replica.
+const buyer = new EtalonClient({ genesis, urls, identity: key })
+console.log(`a remote query found ${decode(await buyer.log(orders).query(Buffer.from('seal'))).quantity} seals`)
+
 for (const [replica, warehouse] of warehouses.entries()) {
   console.log(`replica ${replica} has ${await warehouse.quantity('seal')} seals left`)
 }

@@ -22,6 +22,12 @@ it('the warehouse example prints what its README shows, also when it runs again'
   expect(readme).toContain(`warehouse 120\n${(await run()).stdout}\`\`\``)
 })
 
+it("the warehouse example's own tests pass", async () => {
+  const args = ['--test', '--test-reporter=tap', 'examples/warehouse/warehouse.test.mjs']
+  const { stdout } = await promisify(execFile)(process.execPath, args)
+  expect(stdout).toMatch(/^# pass 4\n# fail 0$/m)
+})
+
 /** An organization's process. After a kill, its callers repeat the requests that got no reply. */
 class Service {
   acknowledged = []
