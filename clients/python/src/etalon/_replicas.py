@@ -168,6 +168,14 @@ class Replicas:
         value = f"Etalon key={key.public_key.hex()}, type={key.key_type}, until={until}, signature={signature.hex()}"
         return {"authorization": value}
 
+    def signed_requests(
+        self, urls: Sequence[str], path: str, body: bytes | None, content_type: str
+    ) -> Steps[list[Request]]:
+        """Returns the same read for several replicas. A member signs it."""
+        requests = [self.request(url, path, body, content_type) for url in urls]
+        signed = yield from self.signed_headers(path)
+        return [replace(it, headers={**it.headers, **signed}) for it in requests]
+
     def ask(
         self,
         urls: Sequence[str],
@@ -178,9 +186,7 @@ class Replicas:
         may_be_long: bool = False,
     ) -> Steps[list[Answer]]:
         """Sends a read to several replicas at once. A member signs it."""
-        requests = [self.request(url, path, body, "" if body is None else "application/json") for url in urls]
-        signed = yield from self.signed_headers(path)
-        requests = [replace(it, headers={**it.headers, **signed}) for it in requests]
+        requests = yield from self.signed_requests(urls, path, body, "" if body is None else "application/json")
         if may_be_long:
             requests = [replace(it, bytes_max=LONG_ANSWER_BYTES_MAX) for it in requests]
         answers = yield Ask(requests, enough)

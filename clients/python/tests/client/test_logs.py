@@ -1,22 +1,27 @@
-"""Commands to replicated services, on four embedded replicas."""
+"""Commands and queries to replicated services, on four embedded replicas."""
 
 import asyncio
 import json
 import shutil
 import subprocess
+import threading
 import time
 from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
 
 import httpx
 import pytest
+from client_support import raises
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 
 from etalon import AsyncClient, Client, EtalonError, Genesis, MemberKey, NoReplyError
 
 ROOT = Path(__file__).parents[4]
 
 # The first service always lies, and the last node has none. A reply counts how often its command was applied.
+# A query returns that count, with its caller.
 PROGRAM = """
 import { startNetwork } from 'etalon'
 import { defineLog } from 'etalon/contracts'
@@ -31,7 +36,14 @@ for (const [id, node] of network.nodes.slice(0, 3).entries()) {
     if (id === 0) return Buffer.from('lie')
     return text === 'plain' ? text : Buffer.from(`${text} ${mode} ${counts.get(text)}`)
   }
-  node.replicate(orders, { apply: ({ commands }) => commands.map(replyTo) })
+  const query = (request, { organization }) => {
+    const text = Buffer.from(request).toString()
+    if (id === 0) return Buffer.from('lie')
+    if (text === 'throw') throw new Error('as the test says')
+    if (text === 'large') return Buffer.alloc(2 ** 20, 'x')
+    return text === 'plain' ? text : Buffer.from(`${organization} ${counts.get(text) ?? 0}`)
+  }
+  node.replicate(orders, { apply: ({ commands }) => commands.map(replyTo), query })
 }
 console.log(JSON.stringify(network.nodes.map(({ url }) => url)))
 process.stdin.on('end', () => network.stop()).resume()
@@ -162,3 +174,64 @@ def test_counts_neither_observers_nor_damaged_replies(services: Services, change
 
     with pytest.raises(NoReplyError):
         invoke_through(Tampering(alter), services, b"altered")
+
+
+def test_a_query_outvotes_a_liar_and_submits_nothing(services: Services) -> None:
+    transport = Tampering(lambda _, response: response)
+    with (
+        httpx.Client(transport=transport) as http,
+        Client(services.genesis, services.urls, services.key, http=http) as reader,
+        Client(services.genesis, services.urls, services.key) as writer,
+    ):
+        orders = reader.log("orders")
+        for count in range(3):
+            assert orders.query(b"read") == b"utility %d" % count
+            writer.log("orders").submit(b"read")
+        assert orders.query(b"q" * 32_768) == b"utility 0"
+        assert orders.query(b"large") == b"x" * 2**20
+    assert transport.posted == []
+
+
+def test_queries_with_asyncio(services: Services) -> None:
+    async def run() -> list[bytes]:
+        async with AsyncClient(services.genesis, services.urls, services.key) as client:
+            orders = client.log("orders")
+            count = (await orders.invoke(b"")).split()[-1]
+            return [it.removesuffix(count) for it in await asyncio.gather(*(orders.query(b"") for _ in range(8)))]
+
+    assert asyncio.run(run()) == [b"utility "] * 8
+
+
+def test_queries_while_commands_change_the_answer(services: Services) -> None:
+    done, acknowledged = threading.Event(), []
+    with Client(services.genesis, services.urls, services.key, timeout=120) as client, ThreadPoolExecutor() as pool:
+        orders = client.log("orders")
+
+        def write() -> None:
+            while not done.is_set():
+                acknowledged.append(orders.submit(b"hot"))
+
+        writers, count = [pool.submit(write) for _ in range(3)], 0
+        try:
+            while count < 30 and not any(it.done() for it in writers):
+                least = max(count, len(acknowledged))
+                count = int(orders.query(b"hot").split()[-1])
+                assert count >= least
+        finally:
+            done.set()
+        for writer in writers:
+            writer.result()
+
+
+def test_says_why_a_query_failed(services: Services) -> None:
+    _, honest, _, absent = services.urls
+    stranger = MemberKey("utility", Ed25519PrivateKey.generate())
+    for urls, key, log, request, code in [
+        (services.urls, services.key, "orders", b"throw", "reply/query-failed"),
+        (services.urls, services.key, "orders", b"plain", "reply/unusable"),
+        (services.urls, services.key, "unknown", b"", "reply/no-service"),
+        (services.urls, stranger, "orders", b"", "api/unauthorized"),
+        ([honest, absent], services.key, "orders", b"", "client/no-quorum"),
+    ]:
+        with Client(services.genesis, urls, key) as client, raises(code):
+            client.log(log).query(request)
