@@ -10,6 +10,7 @@ import { startNode } from '../../src/node/create-node.ts'
 import { stableIn } from '../../src/node/services/checkpoints/log-state.ts'
 import { backUpLedger } from '../../src/node/storage/ledger-backup.ts'
 import { silent } from '../support/in-process.ts'
+import { PATIENTLY } from '../support/replicated.ts'
 import { inProcess, lastJson, temporaryFolder } from './support.ts'
 
 const at = temporaryFolder()
@@ -41,7 +42,7 @@ const listed = () => stableIn(network.nodes[0].ledger, 'stock').toReversed()
 /** Submits commands until both stable checkpoints are new. */
 async function replaceCheckpoints(): Promise<void> {
   const height = listed()[0]?.height ?? 0
-  while ((listed()[1]?.height ?? 0) <= height) await service.replicated.submit(Buffer.from('a pallet'))
+  while ((listed()[1]?.height ?? 0) <= height) await service.replicated.submit(Buffer.from('a pallet'), PATIENTLY)
 }
 
 /** Writes a config for a copy of the replica, which has its own data folder and key file. */
@@ -74,7 +75,7 @@ it('a backup starts again if the running replica deletes the checkpoints of the 
     const replaced = readdirSync(CHUNKS)
     await replaceCheckpoints()
     await replaceCheckpoints()
-    await service.replicated.sync()
+    await service.replicated.sync(PATIENTLY)
     await network.stop()
     // Do the collector's work, instead of waiting for it.
     for (const name of replaced) rmSync(join(CHUNKS, name), { force: true })
@@ -104,7 +105,7 @@ it('a restored replica rebuilds its service from the checkpoint, and neither com
   onTestFinished(() => node.stop())
   await node.ledger.prune(stable[1].height + 1)
   const rebuilt = listOn(node)
-  await rebuilt.replicated.sync()
+  await rebuilt.replicated.sync(PATIENTLY)
   expect(rebuilt.state).toEqual({ rows: service.state.rows, loads: 1 })
 })
 

@@ -91,6 +91,15 @@ describe('LedgerAudit', () => {
     }
   })
 
+  it("compares a block's transactions with its header even without its contracts", () => {
+    const problemWith = (changes: Partial<BlockHeader>) => {
+      const sealed = sealHeader(sha256, { ...first.record.sealed.header, contracts: '1'.repeat(64), ...changes })
+      return bodyProblem({ ...first, record: { ...first.record, sealed } })
+    }
+    expect(problemWith({})).toBeUndefined()
+    expect(problemWith({ transactionRoot: '1'.repeat(64) })).toContain('the transactions have root')
+  })
+
   it('reports a genesis mismatch both in the first block and in its certificate', () => {
     const problems = problemsIn(auditOf(testGenesis(4, { endorsements: 2 })), first)
     expect(problems).toHaveLength(2)

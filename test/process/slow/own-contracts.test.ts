@@ -100,11 +100,11 @@ describe('a stopped replica that uses a trusted module', () => {
     expect(lastJson(await verify('--config', restored))).toMatchObject({ holds: true, replayed: true })
   })
 
-  it('can export and import a snapshot without the module, but not start from it', async () => {
+  it('can export and import a snapshot without the module', async () => {
     expect((await etalon('snapshot', 'export', at('snapshot'), '--config', without)).exit).toBe(0)
     const lacking = configWith('b', { data: 'imported', contracts: [] })
     expect((await etalon('snapshot', 'import', at('snapshot'), '--config', lacking)).exit).toBe(0)
-    expectMissing(await etalon('start', lacking), 'weights')
+    expectMissing(await verify('--config', lacking), 'weights')
     const imported = configWith('imported', { data: 'imported' })
     expect(lastJson(await verify('--config', imported))).toMatchObject({ holds: true })
   })
