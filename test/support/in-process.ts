@@ -21,7 +21,7 @@ import {
   encodeCall,
   type Identity,
 } from '../../src/entries/client.ts'
-import { type Database, openLedger, openWriteAheadLog } from '../../src/ledger/index.ts'
+import { type Database, nodeLogFileSystem, openLedger, openWriteAheadLog } from '../../src/ledger/index.ts'
 import { type Api, type ApiOptions, createApi } from '../../src/node/api/index.ts'
 import { createSigner } from '../../src/node/keys/signer.ts'
 import { CounterMap } from '../../src/node/monitoring/counters.ts'
@@ -31,7 +31,7 @@ import { decodeReceipt } from '../../src/protocol/codec/block.ts'
 import { DEFAULT_PARAMETERS, networkIdOf, validityMs } from '../../src/protocol/codec/genesis.ts'
 import type { Status } from '../../src/protocol/codec/peer-status.ts'
 import { decodeLogRecord } from '../../src/protocol/codec/wal.ts'
-import type { KeyRing, Ledger, Logger, Signer, Transport, WriteAheadLog } from '../../src/protocol/ports.ts'
+import type { Clock, KeyRing, Ledger, Logger, Signer, Transport, WriteAheadLog } from '../../src/protocol/ports.ts'
 import { type Genesis, ROLES } from '../../src/protocol/types/index.ts'
 import { observerId } from '../../src/protocol/types/observer.ts'
 import {
@@ -132,6 +132,27 @@ const LEDGER_JITTER_MS = Number(process.env.ETALON_TEST_LEDGER_JITTER_MS ?? 0)
 export const TEST_TOKEN = 'token-of-the-meter-reader'
 export const TEST_CLIENT = 'meter-reader'
 
+export interface StartOptions {
+  readonly checkpoints?: CheckpointSource
+  readonly forwarder?: Forwarder
+  readonly abstains?: boolean
+  readonly firstStart?: boolean
+  readonly abandonedHeader?: string
+  readonly sandboxProblem?: string
+  /** Starts it as `etalon init observer` would, under the number of its transport key. */
+  readonly observer?: { readonly allowSnapshots?: boolean }
+  /** Instead of those of the network. */
+  readonly timings?: CoreTimings
+  /** Instead of those of the network. */
+  readonly snapshots?: SnapshotOptions
+  /** Called with the warnings of the replica. */
+  readonly warn?: Logger['warn']
+  readonly observe?: (event: ReplicaEvent) => void
+  readonly logsOf?: (ledger: Ledger, runtime: Runtime) => LogHolds
+  /** Replaces the contract runtime with that of another release. */
+  readonly release?: (runtime: Runtime) => Runtime
+}
+
 /**
  * Replicas in this process that are connected by a memory transport. Their logs and ledgers are real, but kept in
  * memory, and survive restarts.
@@ -154,6 +175,9 @@ export class InProcessNetwork {
   contracts = BUILT_IN_CONTRACTS
   /** Budgets of peers, for replicas started from now on. */
   budgets: Partial<PeerBudgetOptions> = {}
+  /** Set these before any replica starts. */
+  clock: Clock = skippingClock
+  logFiles = nodeLogFileSystem
   readonly #databases: Database[]
   readonly timings: CoreTimings
   readonly #apis: Api[] = []
@@ -184,10 +208,6 @@ export class InProcessNetwork {
     return replica
   }
 
-  /**
-   * @param warn called with the warnings of the replica
-   * @param release replaces the contract runtime with that of another release
-   */
   async start(
     id: number,
     {
@@ -197,22 +217,7 @@ export class InProcessNetwork {
       release = (runtime) => runtime,
       logsOf,
       ...options
-    }: {
-      readonly checkpoints?: CheckpointSource
-      readonly forwarder?: Forwarder
-      readonly abstains?: boolean
-      readonly firstStart?: boolean
-      readonly abandonedHeader?: string
-      readonly sandboxProblem?: string
-      /** Starts it as `etalon init observer` would, under the number of its transport key. */
-      readonly observer?: { readonly allowSnapshots?: boolean }
-      /** Instead of those of the network. */
-      readonly timings?: CoreTimings
-      readonly warn?: Logger['warn']
-      readonly observe?: (event: ReplicaEvent) => void
-      readonly logsOf?: (ledger: Ledger, runtime: Runtime) => LogHolds
-      readonly release?: (runtime: Runtime) => Runtime
-    } = {},
+    }: StartOptions = {},
   ): Promise<InProcessReplica> {
     const { genesis } = this
     const part = testReplica(id)
@@ -220,7 +225,7 @@ export class InProcessNetwork {
     const context = contextOf(genesis, info, nativeSuite)
     const runtime = release(createRuntime({ contracts: this.contracts, suite: nativeSuite, genesis }))
     const ledger = await this.openLedger(id)
-    const log = await openWriteAheadLog({ path: join(this.folder, `wal-${id}`) })
+    const log = await openWriteAheadLog({ path: this.logPath(id), fileSystem: this.logFiles })
     const wal = slowSync(log, () => this.logSyncDelayMs)
     const counters = new CounterMap()
     const transport = this.network.transport({
@@ -232,7 +237,7 @@ export class InProcessNetwork {
     const verifier = inlineVerifier(nativeSuite)
     const disk = { freeBytes: async () => this.freeBytes }
     const keys = this.keys(id)
-    const modules = { clock: skippingClock, keys, verifier, transport, wal, ledger, runtime, counters, disk }
+    const modules = { clock: this.clock, keys, verifier, transport, wal, ledger, runtime, counters, disk }
     const make = () =>
       new Replica(
         context,
@@ -266,13 +271,18 @@ export class InProcessNetwork {
     return running
   }
 
+  /** Waits until a condition holds, in the way that suits `clock`. */
+  until(condition: () => boolean, what: string): Promise<void> {
+    return until(condition, what)
+  }
+
   /**
    * Waits until these replicas have written all blocks that are final at one of them. A receipt comes earlier.
    * @returns the height of the last block
    */
   async written(ids: readonly number[]): Promise<number> {
     const height = Math.max(...ids.map((id) => this.get(id).replica.status().finalized))
-    await until(
+    await this.until(
       () => ids.every((id) => this.get(id).ledger.tip().header.height >= height),
       `block ${height} is written`,
     )
@@ -291,6 +301,10 @@ export class InProcessNetwork {
       // So small that short tests write and merge runs of the transaction index.
       indexSizes: { transactionsMax: 8, blocksMax: 4, pageBits: 1, mergeBits: 1 },
     })
+  }
+
+  logPath(id: number): string {
+    return join(this.folder, `wal-${id}`)
   }
 
   #nextStart(id: number): number {
@@ -325,7 +339,7 @@ export class InProcessNetwork {
   }
 
   async #eraseMark(id: number): Promise<void> {
-    const log = await openWriteAheadLog({ path: join(this.folder, `wal-${id}`) })
+    const log = await openWriteAheadLog({ path: this.logPath(id), fileSystem: this.logFiles })
     await log.rewrite([...log.records()].filter((bytes) => decodeLogRecord(bytes)?.kind !== 'mark'))
     await log.close()
   }
@@ -344,7 +358,7 @@ export class InProcessNetwork {
   /** Deletes the ledger and the log of a stopped replica. */
   loseDisk(id: number): void {
     this.loseLedger(id)
-    rmSync(join(this.folder, `wal-${id}`), { force: true })
+    rmSync(this.logPath(id), { force: true })
   }
 
   /** The database of the ledger of a replica. It is accessible while the replica is stopped. */
@@ -381,7 +395,7 @@ export class InProcessNetwork {
 
   async encode(identity: Identity, contract: string, method: string, args: unknown, validForMs = this.#validForMs) {
     const networkId = this.get(this.replicas.findIndex((replica) => replica !== undefined)).replica.context.networkId
-    const call = { contract, method, args, validUntilMs: Date.now() + validForMs }
+    const call = { contract, method, args, validUntilMs: this.clock.nowMs() + validForMs }
     return await encodeCall({ networkId, sha256: nativeSuite.sha256 }, identity, call)
   }
 
@@ -424,14 +438,15 @@ export class InProcessNetwork {
         readonly needed?: number
       }
     }
-    const expiresMs = Date.now() + 3_600_000
+    const expiresMs = this.clock.nowMs() + 3_600_000
     const { proposal } = await govern(voters[0] ?? 0, 'propose', { title: 'a change', changes, expiresMs })
     await proposed()
     for (const voter of voters) {
       const { status, approvals = 0, needed = 1 } = await govern(voter, 'vote', { proposal, approve: true })
       if (status === 'approved') return
       // The proposal has enough votes, and waits for the replicas that it adds (rule V4).
-      if (approvals >= needed) return await until(() => this.#isApproved(proposal), 'the joining replicas are level')
+      if (approvals >= needed)
+        return await this.until(() => this.#isApproved(proposal), 'the joining replicas are level')
     }
     throw new Error('the votes do not make a quorum')
   }
@@ -439,7 +454,7 @@ export class InProcessNetwork {
   /** Like `written`, after a vote. While a proposal is open, voters announce their next keys, which adds blocks later. */
   async settled(ids: readonly number[]): Promise<number> {
     await this.written(ids)
-    await until(() => ids.every((id) => this.get(id).replica.status().waiting === 0), 'their own calls are final')
+    await this.until(() => ids.every((id) => this.get(id).replica.status().waiting === 0), 'their own calls are final')
     return this.written(ids)
   }
 

@@ -5,13 +5,14 @@ import { BUILT_IN_CONTRACTS, type CommandLog, defineLog } from '../../src/contra
 import type { EtalonError, LogBlock, LogPosition, ReplicateOptions } from '../../src/index.ts'
 import { LedgerTip } from '../../src/node/embedded/ledger-tip.ts'
 import { CheckpointStore } from '../../src/node/services/checkpoints/store/checkpoint-store.ts'
+import { CHUNK_BYTES } from '../../src/node/services/checkpoints/store/format.ts'
 import type { ServiceModules } from '../../src/node/services/modules.ts'
 import { LogRegistry } from '../../src/node/services/registry/log-registry.ts'
 import { replicate } from '../../src/node/services/replicate.ts'
 import { ServiceReplies } from '../../src/node/services/replies/service-replies.ts'
+import type { Disk } from '../../src/protocol/ports.ts'
 import type { CheckpointSource } from '../../src/replica/index.ts'
-import { InProcessNetwork, silent } from './in-process.ts'
-import { skippingClock } from './skipping-clock.ts'
+import { InProcessNetwork, type StartOptions, silent } from './in-process.ts'
 
 export const orders = defineLog({ name: 'orders' })
 export const invoices = defineLog({ name: 'invoices' })
@@ -48,36 +49,46 @@ export class ServiceNetwork extends InProcessNetwork {
   readonly stores: CheckpointStore[] = []
   /** What a replica serves instead of its store, to make it lie. */
   readonly sources = new Map<number, CheckpointSource>()
+  /** For stores opened from now on. It changes the roots, so all replicas need the same. */
+  chunkBytes = CHUNK_BYTES
 
   async embed(...ids: readonly number[]): Promise<this> {
-    const starts = ids.map(async (id) => {
-      let tip: LedgerTip | undefined
-      let logs: LogRegistry | undefined
-      const logger = { ...silent, error: this.logError }
-      const { replica, ledger, runtime, counters } = await this.start(id, {
-        observe: (event) => {
-          logs?.observe(event)
-          tip?.observe(event)
-        },
-        logsOf: (ledger, runtime) => {
-          logs = new LogRegistry({ clock: skippingClock, ledger, logger, runtime })
-          return logs
-        },
-        checkpoints: { open: async (root) => (this.sources.get(id) ?? this.stores[id])?.open(root) },
-      })
-      tip = new LedgerTip(replica, ledger)
-      const disk = { freeBytes: async () => this.freeBytes }
-      const checkpoints = new CheckpointStore(
-        { path: this.checkpointFolder(id), organization: replica.context.organization },
-        { clock: skippingClock, counters, disk, ledger, logger, replica, runtime },
-      )
-      this.stores[id] = checkpoints
-      const replies = new ServiceReplies(() => replica.timeMs)
-      const own = { checkpoints, clock: skippingClock, logger, logs, replies, tip }
-      this.modules[id] = { ...own, context: replica.context, ledger, replica, runtime }
-    })
-    await Promise.all(starts)
+    await Promise.all(ids.map((id) => this.embedWith(id, {})))
     return this
+  }
+
+  async embedWith(id: number, options: Omit<StartOptions, 'checkpoints' | 'logsOf'>): Promise<void> {
+    const { chunkBytes, clock } = this
+    let tip: LedgerTip | undefined
+    let logs: LogRegistry | undefined
+    const logger = { ...silent, error: this.logError }
+    const { replica, ledger, runtime, counters } = await this.start(id, {
+      ...options,
+      observe: (event) => {
+        options.observe?.(event)
+        logs?.observe(event)
+        tip?.observe(event)
+      },
+      logsOf: (ledger, runtime) => {
+        logs = new LogRegistry({ clock, ledger, logger, runtime })
+        return logs
+      },
+      checkpoints: { open: async (root) => (this.sources.get(id) ?? this.stores[id])?.open(root) },
+    })
+    tip = new LedgerTip(replica, ledger)
+    const checkpoints = new CheckpointStore(
+      { path: this.checkpointFolder(id), organization: replica.context.organization, chunkBytes },
+      { clock, counters, disk: this.checkpointDisk(), ledger, logger, replica, runtime },
+    )
+    this.stores[id] = checkpoints
+    const replies = new ServiceReplies(() => replica.timeMs)
+    const own = { checkpoints, clock, logger, logs, replies, tip }
+    this.modules[id] = { ...own, context: replica.context, ledger, replica, runtime }
+  }
+
+  /** A store asks it for the free space before it writes a chunk. */
+  protected checkpointDisk(): Disk {
+    return { freeBytes: async () => this.freeBytes }
   }
 
   checkpointFolder(id: number): string {
