@@ -4,7 +4,7 @@ import { SAVE_STYLES, type SaveStyle } from './database.ts'
 /** Draws a history from a seed. It runs nothing, so a seed gives the same steps on every machine. */
 
 export const FOUNDERS = [0, 1, 2, 3]
-export const JOINER = 4
+const JOINER = 4
 export const OBSERVER = 5
 const STEPS = 10
 
@@ -45,6 +45,8 @@ class Situation {
   /** The nodes whose service does not run, and how it ended. */
   readonly stopped = new Map<number, Ending>()
   readonly edited = new Set<number>()
+  /** Number of `checkpoint` steps since the newest edit. */
+  checkpoints = 0
   backedUp: readonly number[] = []
   /** Whether the backups have the current members. */
   canRestoreAll = false
@@ -72,6 +74,8 @@ class Situation {
     const { kind } = step
     if (kind === 'stop') this.stopped.set(step.node, step.how)
     if (kind === 'diverge') this.edited.add(step.node)
+    if (kind === 'diverge') this.checkpoints = 0
+    if (kind === 'checkpoint') this.checkpoints += 1
     if (kind === 'join' || kind === 'observe') this.nodes.push(step.node)
     if (kind === 'upgrade') this.upgrades += 1
     if (kind === 'backup') this.backedUp = [...this.nodes]
@@ -101,17 +105,17 @@ function choicesAt(node: number, now: Situation, random: Random): readonly Choic
   }
   const damage = { file: random.pick(CHUNK_KINDS), how: random.pick(['flip', 'delete'] as const) }
   const [isStopped, isEdited] = [now.stopped.has(node), now.edited.has(node)]
-  // A repair that leaves something behind shows it only at the next start.
-  const restarts = now.last?.kind === 'repair' && node === now.focus ? 60 : 3
+  // After two checkpoints, the wrong one is still stable, but a repair loads the other.
+  const repairs = [3, 10, 200][now.checkpoints] ?? 20
   if (!now.canSpare(node)) return []
   return [
     [isStopped ? 0 : 2, { kind: 'stop', node, how, afterMs }],
     [isStopped ? 8 : 0, { kind: 'start', node }],
-    [isStopped ? 0 : restarts + (isEdited ? 6 : 0), { kind: 'restart', node, how, afterMs }],
+    [isStopped ? 0 : 3 + (isEdited && now.checkpoints > 0 ? 8 : 0), { kind: 'restart', node, how, afterMs }],
     [3, { kind: 'wipe', node, database }],
-    [now.backedUp.includes(node) ? 4 : 0, { kind: 'restore', node, database }],
-    [isEdited ? 0 : 4, { kind: 'diverge', node }],
-    [isEdited ? 12 : 0, { kind: 'repair', ...replacement }],
+    [now.backedUp.includes(node) ? 6 : 0, { kind: 'restore', node, database }],
+    [isEdited ? 0 : 3, { kind: 'diverge', node }],
+    [isEdited ? repairs : 0, { kind: 'repair', ...replacement }],
     [isEdited ? 0 : 1.5, { kind: 'rebuild', ...replacement }],
     [now.isWell(node) ? 4 : 0, { kind: 'damage', node, ...damage, whileStopped: random.chance(0.7) }],
   ]
@@ -119,8 +123,8 @@ function choicesAt(node: number, now: Situation, random: Random): readonly Choic
 
 function choicesForAll(now: Situation, pruning: readonly number[], random: Random): readonly Choice[] {
   const always: readonly Choice[] = [
-    [2, { kind: 'write', count: 1 + random.below(6) }],
-    [now.edited.size > 0 ? 12 : 1.5, { kind: 'checkpoint' }],
+    [1, { kind: 'write', count: 1 + random.below(6) }],
+    [now.edited.size > 0 && now.checkpoints < 2 ? 50 : 1, { kind: 'checkpoint' }],
     [1, { kind: 'restart-all', how: random.pick(ENDINGS) }],
   ]
   if (now.nodes.some((node) => now.isDown(node))) return always
@@ -158,7 +162,8 @@ export function drawPlan(seed: number): Plan {
   const now = new Situation()
   const steps = Array.from({ length: STEPS }, () => {
     // Faults hide in what happens to one node in a row.
-    const node = random.chance(0.6) ? now.focus : random.pick(now.nodes)
+    const [focus = now.focus] = now.edited
+    const node = random.chance(now.edited.size > 0 ? 0.85 : 0.6) ? focus : random.pick(now.nodes)
     const step = pickWeighted([...choicesAt(node, now, random), ...choicesForAll(now, pruning, random)], random)
     now.note(step)
     return step

@@ -32,14 +32,15 @@ async function vote(world: World, change: object): Promise<void> {
 
 const replaceDatabase: Action<'repair' | 'rebuild'> = async (world, { node, database, restartsAfterMs }) => {
   const member = world.member(node)
+  const restart = (): Promise<void> => member.end('stop-service').then(() => member.start())
   await world.secureCopies([member])
   await member.end('stop-service')
   member.useDatabase(database)
   await member.start()
-  if (restartsAfterMs === undefined) return
-  await world.network.clock.pause(restartsAfterMs)
-  await member.end('stop-service')
-  await member.start()
+  if (restartsAfterMs !== undefined) await world.network.clock.pause(restartsAfterMs).then(restart)
+  await world.settle()
+  // If the node remembers anything of the old database, the next start shows it.
+  await restart()
 }
 
 const replaceDisk: Action<'wipe' | 'restore'> = async (world, { kind, node, database }) => {
@@ -97,7 +98,14 @@ async function prune(world: World): Promise<void> {
 
 const ACTIONS: { readonly [K in Kind]: Action<K> } = {
   write: (world, { count }) => world.write(count),
-  checkpoint: (world) => world.checkpoint(),
+  async checkpoint(world) {
+    await world.checkpoint()
+    // No further checkpoint follows, so a diverged service must halt again because of what it saved before.
+    for (const member of world.members.filter(({ halt }) => halt !== undefined)) {
+      await member.end('stop-node')
+      await member.start()
+    }
+  },
   start: (world, { node }) => underLoad(world, world.member(node), 0, () => world.member(node).start()),
   stop: (world, { node, how, afterMs }) =>
     underLoad(world, world.member(node), afterMs, () => world.member(node).end(how)),

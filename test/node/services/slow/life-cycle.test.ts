@@ -10,7 +10,7 @@ import { KINDS } from '../life-cycle/steps.ts'
 
 const seedsFrom = (first: number, count: number): number[] => Array.from({ length: count }, (_, i) => first + i)
 
-const SAMPLE = { first: 308, count: 16 }
+const SAMPLE = { first: 8, count: 16 }
 const FIRST_SEED = Number(process.env.ETALON_FIRST_SEED ?? shortOrLong(SAMPLE.first, randomInt(1_000, 2 ** 31)))
 const COUNT = Number(process.env.ETALON_SEEDS ?? shortOrLong(SAMPLE.count, 200))
 
@@ -45,7 +45,7 @@ describe('the fixed sample', () => {
     ['prune', 'backup', 'restore'],
     ['prune', 'backup', 'restore-all'],
     ['diverge', 'checkpoint', 'restart'],
-    ['diverge', 'checkpoint', 'repair', 'restart'],
+    ['checkpoint', 'checkpoint', 'repair'],
   ])('has a history with %s, then %s, then %s', (...kinds) => {
     const countInOrder = (history: readonly Step[]): number =>
       history.reduce((found, { kind }) => found + Number(kind === kinds[found]), 0)
