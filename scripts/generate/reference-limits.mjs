@@ -30,7 +30,7 @@ const SECTIONS = [
   ['Transactions and networks', /^protocol\/(types\/|codec\/commands)/],
   [
     'API and SDK',
-    /^(node\/api(?!\/query-scheduler)|node\/services\/replies|client|apps\/(records(?!\/offline)|logbook|bills\/series|measuring\/client))\/|^protocol\/codec\/(block-page|chain-page|channel|idempotency|receipt-code|view-links)/,
+    /^(node\/api(?!\/query-scheduler)|node\/services\/(queries|replies)|client|apps\/(records(?!\/offline)|logbook|bills\/series|measuring\/client))\/|^protocol\/codec\/(block-page|chain-page|channel|idempotency|query-answers|receipt-code|view-links)/,
   ],
   ['Replica', /^(replica|node|ledger|p2p|apps\/measuring\/attestation)\/|^protocol\/codec\/(packed-frames|recovery)/],
   ['Names and addresses', /^(net|apps\/postgres)\//],

@@ -1,11 +1,6 @@
 import { EtalonError } from '../../base/errors.ts'
+import { COMMAND_BYTES_MAX } from '../../protocol/codec/commands.ts'
 import { badOption } from '../calls/call-options.ts'
-
-/**
- * Maximum size of a command to a log, or of a query to its service. Smaller commands share transactions of up to this size.
- * @limit bytes. Beyond the limit: `transaction/too-large`
- */
-export const COMMAND_BYTES_MAX = 32 * 1024
 
 /** @throws EtalonError `client/bad-arguments`, `transaction/too-large` */
 export function checkCommand(command: Uint8Array, what = 'command'): void {

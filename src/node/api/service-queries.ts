@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify'
 import Type from 'typebox'
 import { toHex } from '../../base/bytes.ts'
-import { COMMAND_BYTES_MAX } from '../../client/log/command.ts'
+import { COMMAND_BYTES_MAX } from '../../protocol/codec/commands.ts'
 import { encodeQueryAnswers, QUERY_WINDOW_MS_MAX } from '../../protocol/codec/query-answers.ts'
 import { encrypted, Recipient } from './encrypt-reply.ts'
 import { observerMark, type RouteModules } from './modules.ts'

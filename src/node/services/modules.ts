@@ -1,4 +1,3 @@
-import { errorMessage } from '../../base/thrown.ts'
 import type { Clock, Logger } from '../../protocol/ports.ts'
 import type { CallModules } from '../embedded/index.ts'
 import type { CheckpointFiles } from './checkpoints/files.ts'
@@ -15,6 +14,3 @@ export interface ServiceModules extends CallModules {
   readonly queries: ServiceQueries
   readonly logs: LogRegistry
 }
-
-/** Describes what a program's function threw. */
-export const textOf = (error: unknown): string => errorMessage(error, 'a value that is not an error')

@@ -1,7 +1,6 @@
 import { x25519 } from '@noble/curves/ed25519.js'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
 import { toHex } from '../../../src/base/bytes.ts'
-import { COMMAND_BYTES_MAX } from '../../../src/client/log/command.ts'
 import { ReadSigner } from '../../../src/client/transport/read-signer.ts'
 import { defineLog } from '../../../src/contracts/index.ts'
 import {
@@ -12,6 +11,7 @@ import {
   NoReplyError,
 } from '../../../src/entries/client.ts'
 import { type LogCommand, type Network, type Node, type ReplicatedService, startNetwork } from '../../../src/index.ts'
+import { COMMAND_BYTES_MAX } from '../../../src/protocol/codec/commands.ts'
 import { silent } from '../../support/in-process.ts'
 
 const orders = defineLog({ name: 'orders' })

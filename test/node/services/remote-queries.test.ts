@@ -1,10 +1,10 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
 import { nobleSuite } from '../../../src/base/crypto/noble.ts'
-import { COMMAND_BYTES_MAX } from '../../../src/client/log/command.ts'
 import { defineLog } from '../../../src/contracts/index.ts'
 import { type ClientOptions, EtalonClient, ed25519Signer, type MemberKey } from '../../../src/entries/client.ts'
 import { type Network, type Node, type ReplicatedService, startNetwork } from '../../../src/index.ts'
 import { REPLY_BYTES_MAX } from '../../../src/node/services/replies/reply-cache.ts'
+import { COMMAND_BYTES_MAX } from '../../../src/protocol/codec/commands.ts'
 import { silent, until } from '../../support/in-process.ts'
 import { PATIENTLY } from '../../support/replicated.ts'
 

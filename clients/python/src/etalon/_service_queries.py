@@ -151,10 +151,11 @@ class _Query:
         return max(self._deadline - time.monotonic(), 0)
 
     def _refusal(self, ended: _Round) -> EtalonError | None:
-        """Returns the error that f + 1 addresses gave."""
+        """Returns the error that f + 1 addresses gave. Voters need not run the service, so other refusals say more."""
         errors = [it.error for it in ended.responses if it.error is not None]
         counts = Counter(it.code for it in errors)
-        return next((it for it in errors if counts[it.code] >= self._replicas.witnesses), None)
+        shared = [it for it in errors if counts[it.code] >= self._replicas.witnesses]
+        return min(shared, key=lambda it: it.code == "reply/no-service", default=None)
 
     def _no_quorum(self) -> EtalonError:
         told = "; ".join(f"{url}: {reason}" for url, reason in self._reasons.items())

@@ -4,7 +4,7 @@ import { QUERY_ANSWERS_MAX, QUERY_WINDOWS_AWAITED, type QueryAnswer } from '../.
 import type { Clock, Counters, Logger } from '../../../protocol/ports.ts'
 import type { Height, TimeMs } from '../../../protocol/types/index.ts'
 import { ProblemError, type ServiceAnswers, type ServiceQuery, TimeShare } from '../../api/index.ts'
-import { textOf } from '../modules.ts'
+import { textOf } from '../error-text.ts'
 import { type QueryFunction, runQuery } from './run-query.ts'
 
 /**

@@ -1,7 +1,7 @@
 import { EtalonError } from '../../../base/errors.ts'
 import type { CommandLog } from '../../../contracts/index.ts'
 import type { Height, TimeMs } from '../../../protocol/types/index.ts'
-import { textOf } from '../modules.ts'
+import { textOf } from '../error-text.ts'
 import type { QueryOutcome } from '../queries/run-query.ts'
 import { checkOptions } from '../service-rules.ts'
 import type { LogCommand, QueryCaller, VersionedPosition } from '../types.ts'

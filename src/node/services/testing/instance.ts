@@ -1,6 +1,6 @@
 import type { Clock } from '../../../protocol/ports.ts'
 import { openState } from '../checkpoints/saved-state.ts'
-import { textOf } from '../modules.ts'
+import { textOf } from '../error-text.ts'
 import { type QueryFunction, type QueryOutcome, runQuery } from '../queries/run-query.ts'
 import { repliesProblem } from '../service-rules.ts'
 import type { LogBlock, QueryCaller, ReplicateOptions, SavedState, VersionedPosition } from '../types.ts'

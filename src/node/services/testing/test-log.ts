@@ -2,11 +2,17 @@ import { toHex, utf8 } from '../../../base/bytes.ts'
 import { nobleSuite } from '../../../base/crypto/noble.ts'
 import { EtalonError } from '../../../base/errors.ts'
 import { badOption } from '../../../client/calls/call-options.ts'
-import { COMMAND_BYTES_MAX, checkCommand } from '../../../client/log/command.ts'
+import { checkCommand } from '../../../client/log/command.ts'
 import { MemoryState } from '../../../contracts/debug/memory-state.ts'
 import { genesisOf, TestMembers } from '../../../contracts/debug/test-genesis.ts'
 import { BUILT_IN_CONTRACTS, type CommandLog, createRuntime, type Runtime } from '../../../contracts/index.ts'
-import { CommandPacker, LOG_METHOD, packCommands, unpackCommands } from '../../../protocol/codec/commands.ts'
+import {
+  COMMAND_BYTES_MAX,
+  CommandPacker,
+  LOG_METHOD,
+  packCommands,
+  unpackCommands,
+} from '../../../protocol/codec/commands.ts'
 import type { Height, TimeMs } from '../../../protocol/types/index.ts'
 import type { LogCommand, VersionedPosition } from '../types.ts'
 import type { TestCommand, TestSender, TestServiceOptions } from './types.ts'

@@ -430,6 +430,7 @@ REMEDIES: dict[str, str] = {
     "reply/no-service": "Ask other voters. The replica's status shows whether a service has halted.",
     "reply/not-kept": "Ask other voters. To get old replies, let the service store them by request id.",
     "reply/pending": "Ask again after the given time. Do not submit the command again.",
+    "reply/query-failed": "The replicas' logs have the reason. To tell the caller, let `query` return an error as bytes.",
     "reply/unusable": "Let one service of the log reply with a `Uint8Array` of up to 1 MiB, or use `submit` instead of `invoke`.",
     "runtime/answer-too-large": "Ask for a smaller page, usually with the argument `limit`.",
     "runtime/contract-fault": "Send the cause to the contract's author. It is in the replica's log, and `etalon up` prints it.",

@@ -10,7 +10,7 @@ import {
   type Replica,
   type ServedCheckpoint,
 } from '../../../../replica/index.ts'
-import { textOf } from '../../modules.ts'
+import { textOf } from '../../error-text.ts'
 import type { CheckpointContent, CheckpointFiles, HeldCheckpoint } from '../files.ts'
 import { attestedIn, stableIn } from '../log-state.ts'
 import { ChunkFolder, nameOf, type Tagged, taggedBuffer, withTag } from './chunk-folder.ts'

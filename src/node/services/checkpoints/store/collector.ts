@@ -1,7 +1,7 @@
 import { evictOldest } from '../../../../base/evict-oldest.ts'
 import type { Clock, Logger } from '../../../../protocol/ports.ts'
 import type { Digest, TimeMs } from '../../../../protocol/types/index.ts'
-import { textOf } from '../../modules.ts'
+import { textOf } from '../../error-text.ts'
 import type { ChunkFolder } from './chunk-folder.ts'
 
 /** Interval at which the collector checks whether a checkpoint is no longer needed, in ms. */

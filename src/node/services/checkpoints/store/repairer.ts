@@ -1,6 +1,6 @@
 import { DAY_MS } from '../../../../base/units.ts'
 import type { Clock, Logger } from '../../../../protocol/ports.ts'
-import { textOf } from '../../modules.ts'
+import { textOf } from '../../error-text.ts'
 import type { CheckpointContent } from '../files.ts'
 
 /** Delay before the first check, so that a restored replica can catch up, and pause after a failed repair, in ms. */

@@ -7,7 +7,7 @@ import type { Checkpoint } from '../../../../contracts/log/records.ts'
 import { syncFolderInBackground } from '../../../../platform/files.ts'
 import { OWNER_ONLY } from '../../../../platform/private-files.ts'
 import type { Logger } from '../../../../protocol/ports.ts'
-import { textOf } from '../../modules.ts'
+import { textOf } from '../../error-text.ts'
 
 const Hash = Type.String({ pattern: '^[0-9a-f]{64}$' })
 const Listed = Type.Object({ height: Type.Integer(), hash: Hash, root: Hash, size: Type.Integer() })
