@@ -1,10 +1,10 @@
 import { EtalonError } from '../../base/errors.ts'
-import { badOption } from '../../client/calls/call-options.ts'
+import { badOption, type CallerOptions } from '../../client/calls/call-options.ts'
 import { type CommandLog, codeHashOf } from '../../contracts/index.ts'
 import { callerOf } from './log-writer.ts'
 import type { ServiceModules } from './modules.ts'
 import { Service } from './service.ts'
-import { checkDefinition, checkOptions } from './service-rules.ts'
+import { checkDefinition, checkOptions, isInstance } from './service-rules.ts'
 import type { LogPosition, ReplicatedService, ReplicateOptions } from './types.ts'
 
 /**
@@ -22,7 +22,7 @@ export function replicate<Reply>(
   if (modules.tip.isClosed) throw new EtalonError('replica/stopping', 'the node has stopped')
   // The functions may be methods of a class.
   const service = new Service(modules, log.name, {
-    ...callerOf(options),
+    ...callerOf(isInstance(options) ? callerIn(options) : options),
     after: positionOf(options.after),
     apply: options.apply.bind(options),
     save: checkpointed && options.save?.bind(options),
@@ -44,6 +44,12 @@ function checkLog({ context, runtime }: ServiceModules, log: CommandLog): void {
   const remedy = 'Pass the same definition in `contracts`, on every replica.'
   throw new EtalonError('client/bad-arguments', `this node's contracts do not include the log ${log.name}`, { remedy })
 }
+
+/** A class may use these names for other things, such as the client of its database. */
+const callerIn = ({ client, key }: CallerOptions): CallerOptions => ({
+  ...(typeof client === 'string' && { client }),
+  ...(key?.organization !== undefined && { key }),
+})
 
 /** Validates and copies the option `after`. */
 function positionOf(after: LogPosition | null | undefined): LogPosition | undefined {

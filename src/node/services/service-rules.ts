@@ -9,6 +9,10 @@ import type { ReplicateOptions } from './types.ts'
 
 const OPTIONS: readonly string[] = ['after', 'apply', 'save', 'load', 'query', 'onHalt', 'client', 'key']
 
+/** Returns whether the options are an instance of the program's class, whose other members are its own business. */
+export const isInstance = (options: object): boolean =>
+  ![Object.prototype, null].includes(Object.getPrototypeOf(options))
+
 /** @throws EtalonError `client/bad-arguments` */
 export function checkDefinition(log: CommandLog): void {
   if (log?.methods === undefined || log.queries === undefined || !isLog(log))
@@ -25,9 +29,8 @@ export function checkOptions<Reply>(
 ): void {
   if (typeof options?.apply !== 'function')
     throw badOption('apply', options?.apply, 'a function that returns one reply per command')
-  // A misspelt `after` would apply the whole log again. An instance of a class has fields of its own.
-  const isLiteral = [Object.prototype, null].includes(Object.getPrototypeOf(options))
-  const unknown = isLiteral ? Object.keys(options).find((name) => !OPTIONS.includes(name)) : undefined
+  // A misspelt `after` would apply the whole log again.
+  const unknown = isInstance(options) ? undefined : Object.keys(options).find((name) => !OPTIONS.includes(name))
   if (unknown !== undefined) throw badOption('option', unknown, `only ${OPTIONS.join(', ')}`)
   for (const name of ['save', 'load', 'query', 'onHalt'] as const) {
     if (options[name] !== undefined && typeof options[name] !== 'function')
