@@ -161,9 +161,15 @@ export class Service<Reply> {
     await this.#exclusive(async () => await this.#checkpointer?.close())
   }
 
-  /** Loads the network's stable checkpoint, if it has one. A ledger that is behind cannot tell. */
+  /**
+   * Loads a stable checkpoint, if the network has one. A ledger that is behind cannot tell that there is none. One that
+   * is on this disk is a right start even without a quorum, as after a restore.
+   */
   async #chooseStart(): Promise<LogPosition | undefined> {
     if (this.#checkpointer === undefined) return undefined
+    const stable = stableAbove(this.#modules, this.#log, 0)
+    const loaded = stable !== undefined && this.#modules.checkpoints.has(stable) ? await this.#load() : undefined
+    if (loaded !== undefined) return loaded
     await this.#reader.catchUp()
     return await this.#load()
   }

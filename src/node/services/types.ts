@@ -60,8 +60,8 @@ export interface QueryCaller {
  */
 export interface ReplicateOptions<Reply> extends CallerOptions {
   /**
-   * The last block that the service has applied. Without it, the service waits until its replica has caught up. It
-   * then loads a stable checkpoint if there is one, and otherwise starts at the beginning of the log.
+   * The last block that the service has applied. Without it, the service loads a stable checkpoint if the network
+   * has one, and otherwise starts at the beginning of the log.
    */
   readonly after?: LogPosition | null | undefined
   /**

@@ -251,6 +251,18 @@ describe('four services', () => {
     expect([joined.store.loads.length, joined.store.rows]).toEqual([1, services[0].store.rows])
   })
 
+  it('let a new one load a checkpoint from its own disk without a quorum', async () => {
+    await start(4)
+    const services = ALL.map((id) => open(id))
+    await nextStable(() => services[0].send('x'))
+    await until(() => attestedIn(network.get(3).ledger, 'counted', 'org3').length > 0, 'it has the checkpoint')
+    network.isolate(3)
+    await services[3].stop()
+    const { store } = open(3)
+    await until(() => store.loads.length > 0, 'it loads the checkpoint')
+    expect(store.rows.slice(0, EVERY)).toEqual(Array(EVERY).fill('x'))
+  })
+
   it('halt one that has applied further blocks before its wrong checkpoint was outvoted', async () => {
     await start(4)
     const edited = open(3)

@@ -21,6 +21,8 @@ export interface CheckpointFiles {
    * @throws EtalonError `checkpoint/unavailable` if no peer has supplied a part for a while
    */
   fetch(content: CheckpointContent, signal: AbortSignal): Promise<HeldCheckpoint>
+  /** Returns whether a checkpoint has been saved or fetched here, without checking that it is whole. */
+  has(content: CheckpointContent): boolean
   /** Returns the newest checkpoints that a log's service has saved here since its state was replaced, oldest first. */
   saved(log: string): readonly Checkpoint[]
   /** Replaces what `saved` returns, durably. */

@@ -130,6 +130,10 @@ export class CheckpointStore implements CheckpointFiles, CheckpointSource {
     })
   }
 
+  has({ root }: CheckpointContent): boolean {
+    return this.#folder.has(root)
+  }
+
   saved(log: string): readonly Checkpoint[] {
     const noted = this.#saved.get(log)
     if (noted !== undefined) return noted
@@ -138,7 +142,7 @@ export class CheckpointStore implements CheckpointFiles, CheckpointSource {
     const stable = stableIn(ledger, log)
     const attested = attestedIn(ledger, log, this.#organization)
     const right = attested.findLastIndex((own) => stable.some((it) => isSameCheckpoint(it, own)))
-    return attested.slice(right + 1).filter(({ root }) => this.#folder.has(root))
+    return attested.slice(right + 1).filter((it) => this.has(it))
   }
 
   async noteSaved(log: string, checkpoints: readonly Checkpoint[]): Promise<void> {
