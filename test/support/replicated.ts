@@ -7,6 +7,7 @@ import { LedgerTip } from '../../src/node/embedded/ledger-tip.ts'
 import { CheckpointStore } from '../../src/node/services/checkpoints/store/checkpoint-store.ts'
 import { CHUNK_BYTES } from '../../src/node/services/checkpoints/store/format.ts'
 import type { ServiceModules } from '../../src/node/services/modules.ts'
+import { ServiceQueries } from '../../src/node/services/queries/service-queries.ts'
 import { LogRegistry } from '../../src/node/services/registry/log-registry.ts'
 import { replicate } from '../../src/node/services/replicate.ts'
 import { ServiceReplies } from '../../src/node/services/replies/service-replies.ts'
@@ -82,7 +83,8 @@ export class ServiceNetwork extends InProcessNetwork {
     )
     this.stores[id] = checkpoints
     const replies = new ServiceReplies(() => replica.timeMs)
-    const own = { checkpoints, clock, logger, logs, replies, tip }
+    const queries = new ServiceQueries({ clock, counters, ledger, logger, runtime })
+    const own = { checkpoints, clock, logger, logs, queries, replies, tip }
     this.modules[id] = { ...own, context: replica.context, ledger, replica, runtime }
   }
 
