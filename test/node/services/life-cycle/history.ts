@@ -7,13 +7,18 @@ import { World } from './world.ts'
 /** Virtual time after which a step counts as stuck, in ms. It is shorter than the wait for a background repair. */
 const STEP_MS_MAX = 300_000
 
+/** Number of new blocks after which a step counts as stuck. Blocks take almost no virtual time. */
+const STEP_BLOCKS_MAX = 150
+
 /** Ends every history. Each service must then agree with a new stable checkpoint, or halt if it has diverged. */
 const LAST_STEPS: readonly Step[] = [{ kind: 'restart-all', how: 'stop-service' }, { kind: 'checkpoint' }]
 
 function run(world: World, task: () => Promise<unknown>): Promise<unknown> {
-  const { network } = world
+  const { model, network } = world
+  const { highest } = model
   return network.clock.run(task, (passedMs) => {
     if (passedMs > STEP_MS_MAX) world.fail(`waited in vain until ${network.waitsFor ?? 'a call returns'}`)
+    if (model.highest - highest > STEP_BLOCKS_MAX) world.fail('the step adds blocks without end')
     if (world.problem !== undefined) throw new Error(world.problem)
   })
 }

@@ -20,6 +20,8 @@ export const rowOf = (command: string, version: string): string => `${command} u
 
 /** The state that every correct service must have: the founding rows, and one row for each ordered command. */
 export class Model {
+  /** The highest height that was ever final. */
+  highest = 0
   #commands = new Map<number, readonly string[]>()
   #versions = [{ from: 0, version: VERSIONS[0].version }]
 
@@ -27,6 +29,7 @@ export class Model {
   observe(event: ReplicaEvent): void {
     if (event.kind !== 'final') return
     const { executed, receipts, sealed } = event.staged
+    this.highest = Math.max(this.highest, sealed.header.height)
     const commands = executed
       .filter(({ contract, method }, i) => contract === LOG && method === LOG_METHOD && isDone(receipts[i]))
       .flatMap(({ args }) => unpackCommands(args)?.map(textOf) ?? [])

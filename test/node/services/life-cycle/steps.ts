@@ -55,7 +55,8 @@ const replaceDisk: Action<'wipe' | 'restore'> = async (world, { kind, node, data
   const isKnown = ({ silent, silentUntil } = member.replica.status()) => silent !== 'lost' || silentUntil > 0
   await world.network.until(() => isKnown(), `node ${node} knows how long it abstains`)
   // Leaders would end the abstention with empty blocks, but only once a minute.
-  await world.writeUntil(() => member.replica.status().silent !== 'lost', member)
+  const { silentUntil } = member.replica.status()
+  await world.writeUntil(() => world.height > silentUntil, member)
 }
 
 const join: Action<'join' | 'observe'> = async (world, { kind, node }) => {
