@@ -153,7 +153,7 @@ export function addApplicationCommands(program: Command): void {
     .description("query and invoke of a replicated service in both SDKs, and the reads' linearizability beside writes")
     .option('--callers <n>', 'concurrent reads', integer(1, 1_000), 16)
     .option('--seconds <s>', 'measured time of each part', number(1, 600), 10)
-    .option('--warm-up <s>', 'time before each part', number(0, 600), 5)
+    .option('--warm-up <s>', 'time before each part', number(0, 600), 15)
     .option('--repeat <n>', 'alternating runs of query and invoke', integer(0, 100), 3)
     .option('--writes <n>', 'writes per second in the last parts', number(1, 100_000), 1_000)
     .action(async (flags: ServiceReadsOptions) => {

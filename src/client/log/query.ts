@@ -12,7 +12,7 @@ import type { ClientSigner } from '../keys.ts'
 import type { ClientParts } from '../parts.ts'
 import { unproven } from '../reads/state-answer.ts'
 import { backoffMs, waitToRetry } from '../transport/busy-retry.ts'
-import { gather } from '../transport/gather.ts'
+import { LINGER_MS } from '../transport/gather.ts'
 import { type Question, readJson } from '../transport/requests.ts'
 import { type ReplyKeys, replyKeys } from './decrypt-reply.ts'
 import { type Failures, isPassing, mayPass, withFailures } from './replica-failures.ts'
@@ -26,6 +26,21 @@ export interface LogQuery {
   readonly log: string
   readonly bytes: Uint8Array
   readonly signer: ClientSigner
+}
+
+/** One request, which goes to all addresses. */
+interface Round {
+  readonly number: number
+  readonly windowMs: number
+  readonly keys: ReplyKeys
+  readonly path: string
+  readonly question: Question
+  /** The number of addresses that have not responded. */
+  open: number
+  /** The number of voters that have answered. */
+  answered: number
+  /** The number of replicas that may answer if they are asked again. */
+  busy: number
 }
 
 /**
@@ -56,7 +71,11 @@ class ServiceRead {
   readonly #tally = new Map<string, { readonly answer: QueryAnswer; readonly urls: Set<string> }>()
   readonly #failures: Failures = new Map()
   readonly #observers = new Set<string>()
+  readonly #open = new Set<AbortController>()
   #rounds = 0
+  #isOver = false
+  /** Called whenever a request has ended. */
+  #onChange = (): unknown => undefined
 
   constructor(parts: ClientParts, query: LogQuery) {
     this.#parts = parts
@@ -64,18 +83,18 @@ class ServiceRead {
   }
 
   async agreed(endMs: number, signal: AbortSignal): Promise<QueryAnswer> {
-    const { requests } = this.#parts
-    const { clock } = requests
-    const viewKnown = requests.views.refresh()
-    for (let windowMs = 0, retries = 0; ;) {
-      const answered = await this.#round(windowMs, viewKnown, signal)
-      const agreed = this.#agreement()
-      if (agreed !== undefined) return agreed
-      if (answered >= requests.witnesses) {
-        if (clock.monotonicMs() >= endMs) throw this.noAgreement()
-        windowMs = Math.min(Math.max(FIRST_WINDOW_MS, 4 * windowMs), QUERY_WINDOW_MS_MAX)
-      } else if (!mayPass(this.#failures)) throw this.#refusal() ?? this.noAgreement()
-      else if (!(await waitToRetry(backoffMs(retries++), { clock, endMs, signal }))) throw this.noAgreement()
+    const abortAll = (): void => {
+      for (const request of this.#open) request.abort()
+    }
+    signal.addEventListener('abort', abortAll)
+    try {
+      return await this.#decide(endMs, signal)
+    } finally {
+      this.#isOver = true
+      // Aborting closes the connection, so a replica that is only a little slower gets time to respond.
+      const cancel = this.#parts.requests.clock.after(LINGER_MS, abortAll)
+      this.#onChange = () => this.#open.size === 0 && cancel()
+      this.#onChange()
     }
   }
 
@@ -88,50 +107,80 @@ class ServiceRead {
     return new EtalonError('client/no-quorum', withFailures(reason + note, this.#failures), { remedy })
   }
 
-  /** Asks all addresses. @returns the number of voters that have answered */
-  async #round(windowMs: number, viewKnown: Promise<void>, signal: AbortSignal): Promise<number> {
+  async #decide(endMs: number, signal: AbortSignal): Promise<QueryAnswer> {
     const { requests } = this.#parts
     const { clock } = requests
-    const keys = replyKeys(this.#parts.suite)
-    const { path, question } = await this.#request(keys, windowMs)
-    const stragglers = Promise.withResolvers<void>()
-    const [cancelRound, answered] = [new AbortController(), new Set<string>()]
-    const graceMs = ++this.#rounds * STRAGGLER_MS + QUERY_WINDOWS_AWAITED * windowMs
-    let busy = 0
-    let cancelTimer: (() => void) | undefined
-    let isOver = false
-    const ask = async (url: string, signal: AbortSignal): Promise<void> => {
-      const result = await requests.askOne(url, path, { ...question, signal }, (text) => {
-        const document = readJson(text)
-        if (document.observer) this.#observers.add(url)
-        // Decrypting is the most expensive step, and a late answer is not needed.
-        else if (!isOver) {
-          this.#count(url, keys.decrypt(document))
-          answered.add(url)
-        }
-      })
-      if ('value' in result) this.#failures.delete(url)
-      else if (!signal.aborted) this.#failures.set(url, result.error)
-      if ('error' in result && isPassing(result.error)) busy += 1
+    const viewKnown = requests.views.refresh()
+    for (let windowMs = 0, retries = 0; ;) {
+      const round = await this.#start(windowMs, signal)
       await viewKnown
-      // A silent replica must not keep the others from being asked again.
-      if (answered.size + busy >= requests.witnesses && !isOver)
-        cancelTimer ??= clock.after(graceMs, stragglers.resolve)
+      await this.#await(round, signal)
+      const agreed = this.#agreement()
+      if (agreed !== undefined) return agreed
+      if (round.answered >= requests.witnesses) {
+        if (clock.monotonicMs() >= endMs) throw this.noAgreement()
+        windowMs = Math.min(Math.max(FIRST_WINDOW_MS, 4 * windowMs), QUERY_WINDOW_MS_MAX)
+      } else if (!mayPass(this.#failures)) throw this.#refusal() ?? this.noAgreement()
+      else if (!(await waitToRetry(backoffMs(retries++), { clock, endMs, signal }))) throw this.noAgreement()
     }
-    // 2f + 1 voters include f + 1 correct ones, which differ only while the state is changing.
-    const isEnough = (ended: readonly unknown[]): boolean =>
-      ended.length > 0 && (this.#agreement() !== undefined || answered.size >= 2 * requests.witnesses - 1)
-    const urls = await requests.ordered()
-    const gathered = gather(urls, ask, isEnough, clock, AbortSignal.any([signal, cancelRound.signal]))
-    await Promise.race([gathered, stragglers.promise.then(() => cancelRound.abort())])
-    isOver = true
-    cancelTimer?.()
-    signal.throwIfAborted()
-    await viewKnown
-    return answered.size
   }
 
-  async #request(keys: ReplyKeys, windowMs: number): Promise<{ readonly path: string; readonly question: Question }> {
+  /** Asks all addresses. Their answers count even if they arrive during a later round. */
+  async #start(windowMs: number, signal: AbortSignal): Promise<Round> {
+    const keys = replyKeys(this.#parts.suite)
+    const request = await this.#request(keys, windowMs)
+    const urls = await this.#parts.requests.ordered()
+    signal.throwIfAborted()
+    const round = { ...request, keys, windowMs, number: ++this.#rounds, open: urls.length, answered: 0, busy: 0 }
+    for (const url of urls) void this.#ask(url, round)
+    return round
+  }
+
+  async #ask(url: string, round: Round): Promise<void> {
+    const request = new AbortController()
+    this.#open.add(request)
+    const question = { ...round.question, signal: request.signal }
+    const result = await this.#parts.requests.askOne(url, round.path, question, (text) => {
+      const document = readJson(text)
+      if (document.observer) this.#observers.add(url)
+      else if (!this.#isOver) {
+        this.#count(url, round.keys.decrypt(document))
+        round.answered += 1
+      }
+    })
+    round.open -= 1
+    if (round.number === this.#rounds) {
+      if ('value' in result) this.#failures.delete(url)
+      else this.#failures.set(url, result.error)
+    }
+    if ('error' in result && isPassing(result.error)) round.busy += 1
+    this.#open.delete(request)
+    this.#onChange()
+  }
+
+  /** Waits until f + 1 voters agree, or the round is no longer worth waiting for. */
+  async #await(round: Round, signal: AbortSignal): Promise<void> {
+    const { clock, witnesses } = this.#parts.requests
+    let isLate = false
+    let cancel: (() => void) | undefined
+    const giveUp = (): void => {
+      isLate = true
+      this.#onChange()
+    }
+    // 2f + 1 voters include f + 1 correct ones, which differ only while the state is changing.
+    while (!isLate && round.open > 0 && round.answered < 2 * witnesses - 1 && this.#agreement() === undefined) {
+      // A silent replica must not keep the others from being asked again.
+      if (round.answered + round.busy >= witnesses)
+        cancel ??= clock.after(round.number * STRAGGLER_MS + QUERY_WINDOWS_AWAITED * round.windowMs, giveUp)
+      await new Promise<void>((resolve) => {
+        this.#onChange = resolve
+      })
+    }
+    cancel?.()
+    signal.throwIfAborted()
+  }
+
+  async #request(keys: ReplyKeys, windowMs: number): Promise<Pick<Round, 'path' | 'question'>> {
     const { requests, suite } = this.#parts
     const { log, bytes, signer } = this.#query
     const parameters = `digest=${toHex(suite.sha256(bytes))}&recipient=${toHex(keys.publicKey)}&windowMs=${windowMs}`

@@ -1,7 +1,7 @@
 import type { ClientClock } from './environment.ts'
 
 /** Grace period before a request that is no longer needed is aborted, in ms. */
-const LINGER_MS = 250
+export const LINGER_MS = 250
 
 /**
  * Asks all URLs in parallel, and returns as soon as the answers so far are enough, or all requests have ended. Any

@@ -177,6 +177,27 @@ describe('query', () => {
     expect(windows).toContain('20')
   })
 
+  it('counts an answer that arrives during a later round, and then abandons the other requests', async () => {
+    for (const [id, text] of ['lie', 'old', 'new', 'new'].entries()) serve(id, () => bytesOf(text))
+    const secondRound = Promise.withResolvers<void>()
+    const abandoned: AbortSignal[] = []
+    const fetch = async (url, init) => {
+      if (!isQuery(url)) return globalThis.fetch(url, init)
+      if (url.endsWith('windowMs=0')) {
+        if (url.startsWith(`${node(3).url}/`)) await secondRound.promise
+        for (;;) {
+          const response = await globalThis.fetch(url, init)
+          if (response.ok) return response
+        }
+      }
+      secondRound.resolve()
+      abandoned.push(init.signal)
+      return hang(init)
+    }
+    expect(textOf(await connect({ fetch }).query(bytesOf('')))).toBe('new')
+    await until(() => abandoned.every(({ aborted }) => aborted), 'the requests are aborted', 100_000)
+  })
+
   it('asks busy replicas again, although another is silent', async () => {
     for (const id of [1, 2]) serve(id, () => bytesOf('there'))
     const asked = new Set<string>()
