@@ -98,7 +98,8 @@ describe('query', () => {
       if ((await response.clone().json()).code === 'reply/pending' && ++refusals === 2) gate.resolve()
       return response
     }
-    expect(textOf(await connect({ fetch }).query(bytesOf('')))).toBe(`${count + 1}`)
+    const read = connect({ fetch }).query(bytesOf(''))
+    expect(textOf(await read.finally(gate.resolve))).toBe(`${count + 1}`)
   })
 
   it('asks each replica once, and for its view beside that, if they agree', async () => {
