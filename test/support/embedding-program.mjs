@@ -8,6 +8,8 @@ import { EtalonClient, readMemberKey } from 'etalon/client'
 
 const [task, folder] = process.argv.slice(2)
 const ENTRY = { category: 'c', subject: 's', payload: 'p' }
+/** Four replicas that start in one process can take long on a busy machine. */
+const timeoutMs = 200_000
 const quiet = { logger: createLogger('silent') }
 
 async function prepare(replicas) {
@@ -21,7 +23,7 @@ async function prepare(replicas) {
   return {
     cluster,
     configs,
-    clientOf: ({ url }) => new EtalonClient({ genesis: cluster.genesis, urls: [url], identity }),
+    clientOf: ({ url }) => new EtalonClient({ genesis: cluster.genesis, urls: [url], identity, timeoutMs }),
   }
 }
 
