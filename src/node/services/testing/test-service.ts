@@ -112,6 +112,7 @@ export class TestService<Reply> {
     })
   }
 
+  /** Lets `await using` call `stop`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.stop()
   }
