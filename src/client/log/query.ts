@@ -15,7 +15,7 @@ import { backoffMs, waitToRetry } from '../transport/busy-retry.ts'
 import { LINGER_MS } from '../transport/gather.ts'
 import { type Question, readJson } from '../transport/requests.ts'
 import { type ReplyKeys, replyKeys } from './decrypt-reply.ts'
-import { type Failures, isPassing, mayPass, withFailures } from './replica-failures.ts'
+import { type Failures, mayPass, mayReplyLater, withFailures } from './replica-failures.ts'
 
 /** The window of the second round, in ms. Each later one is four times as long. */
 const FIRST_WINDOW_MS = 20
@@ -153,7 +153,7 @@ class ServiceRead {
       if ('value' in result) this.#failures.delete(url)
       else this.#failures.set(url, result.error)
     }
-    if ('error' in result && isPassing(result.error)) round.busy += 1
+    if ('error' in result && mayReplyLater(result.error)) round.busy += 1
     this.#open.delete(request)
     this.#onChange()
   }

@@ -8,10 +8,10 @@ const REASON_LENGTH_MAX = 200
 export type Failures = Map<string, EtalonError>
 
 /** Returns whether a replica that has failed may still reply if it is asked again. */
-export const isPassing = ({ code }: EtalonError): boolean =>
+export const mayReplyLater = ({ code }: EtalonError): boolean =>
   /^(reply\/pending|read\/behind|replica\/busy|api\/too-many-requests)$/.test(code)
 
-export const mayPass = (failures: Failures): boolean => failures.values().some(isPassing)
+export const mayPass = (failures: Failures): boolean => failures.values().some(mayReplyLater)
 
 /** Adds each replica's failure to a clause. */
 export function withFailures(reason: string, failures: Failures): string {
