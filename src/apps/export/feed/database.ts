@@ -5,10 +5,12 @@ import { EtalonError } from '../../../base/errors.ts'
 import type { Height } from '../../../protocol/types/index.ts'
 import { isPermanent, ownTimeouts, Pool } from '../../postgres/index.ts'
 import { SQL_TYPES } from '../tables/cells.ts'
-import { rowsOfStored, type StoredEvent } from '../tables/rows.ts'
+import { type Row, rowsOfStored, type StoredEvent } from '../tables/rows.ts'
 import {
+  type Column,
   LATER_EVENTS,
   LATER_TABLES,
+  REVISED_TABLES,
   SCHEMA_VERSION,
   TABLE_NAMES,
   TABLES,
@@ -77,6 +79,8 @@ export interface Stored extends Position {
 
 const quoted = (names: readonly string[]): string => names.map(pg.escapeIdentifier).join(', ')
 const columnsOf = (table: TableName): string => quoted(TABLES[table].columns.map(({ name }) => name))
+const definitionOf = ({ name, type }: Column): string => `${quoted([name])} ${SQL_TYPES[type]}`
+const heightsOf = (rows: readonly Row[]): readonly Height[] => [...new Set(rows.map(([height]) => Number(height)))]
 
 /**
  * A connection to a feed's tables. The feed's position (its cursor) is stored in the only row of the table
@@ -131,6 +135,10 @@ export class Database {
     const cursor = this.#named('etalon_feed')
     await client.query(`ALTER TABLE ${cursor} ADD IF NOT EXISTS filled_height bigint NOT NULL DEFAULT 0`)
     await this.#createTables(client, tablesAfter(version))
+    for (const name of REVISED_TABLES) {
+      for (const column of TABLES[name].columns.filter(({ added = 1 }) => added > version))
+        await client.query(`ALTER TABLE ${this.#named(name)} ADD IF NOT EXISTS ${definitionOf(column)}`)
+    }
     await client.query(`UPDATE ${cursor} SET schema_version = $1, filled_height = 0`, [SCHEMA_VERSION])
   }
 
@@ -154,7 +162,7 @@ export class Database {
   async #createTables(client: pg.Client, names: readonly TableName[]): Promise<void> {
     for (const name of names) {
       const { columns, key } = TABLES[name]
-      const typed = columns.map((it) => `${quoted([it.name])} ${SQL_TYPES[it.type]}`)
+      const typed = columns.map(definitionOf)
       await client.query(`CREATE TABLE ${this.#named(name)} (${typed.join(', ')}, PRIMARY KEY (${quoted(key)}))`)
     }
   }
@@ -194,8 +202,8 @@ export class Database {
   }
 
   /**
-   * Backfills the next few blocks into the tables that a schema upgrade added. Blocks exported before the upgrade have
-   * no rows there.
+   * Backfills the next few blocks into the tables that a schema upgrade added or revised. Blocks exported before the
+   * upgrade have no rows there, or outdated ones.
    * @returns the number of blocks that remain, and the number of rows added to each table
    */
   fill(): Promise<{ readonly unfilled: number; readonly rows: ReadonlyMap<TableName, number> }> {
@@ -222,18 +230,30 @@ export class Database {
     for (const name of LATER_TABLES) {
       const rows = rowsOfStored(name, events)
       if (rows.length === 0) continue
-      // A table has either all of a block's rows or none, so blocks that are already present can be skipped.
-      const present = await client.query(`SELECT DISTINCT height FROM ${this.#named(name)} WHERE ${between}`, [
-        after,
-        to,
-      ])
-      const heights = new Set(present.rows.map(({ height }) => Number(height)))
-      const lacking = rows.filter(([height]) => !heights.has(Number(height)))
-      if (lacking.length === 0) continue
-      await this.#copy(client, name, copyText(name, lacking))
-      added.set(name, lacking.length)
+      const count = REVISED_TABLES.includes(name)
+        ? await this.#replace(client, name, rows)
+        : await this.#addMissing(client, name, rows)
+      if (count > 0) added.set(name, count)
     }
     return added
+  }
+
+  /** Adds the rows of the blocks that the table lacks, and returns their number. It has all of a block's rows or none. */
+  async #addMissing(client: pg.Client, table: TableName, rows: readonly Row[]): Promise<number> {
+    const select = `SELECT DISTINCT height FROM ${this.#named(table)} WHERE height = ANY($1)`
+    const present = new Set((await client.query(select, [heightsOf(rows)])).rows.map(({ height }) => Number(height)))
+    const lacking = rows.filter(([height]) => !present.has(Number(height)))
+    if (lacking.length > 0) await this.#copy(client, table, copyText(table, lacking))
+    return lacking.length
+  }
+
+  /** Replaces the stored rows of the blocks that `rows` come from, and returns by how many the table has grown. */
+  async #replace(client: pg.Client, table: TableName, rows: readonly Row[]): Promise<number> {
+    const { rowCount } = await client.query(`DELETE FROM ${this.#named(table)} WHERE height = ANY($1)`, [
+      heightsOf(rows),
+    ])
+    await this.#copy(client, table, copyText(table, rows))
+    return rows.length - (rowCount ?? 0)
   }
 
   #copy(client: pg.Client, table: TableName, text: Buffer): Promise<void> {

@@ -12,6 +12,11 @@ export interface Column {
   readonly from: readonly string[]
   /** The column's description in the reference documentation, in Markdown. */
   readonly about: string
+  /**
+   * The schema version that added the column to an existing table. Such columns come last, as they do after
+   * `ALTER TABLE`. The table is then rebuilt from stored rows, with the same limit on its paths as for `Table.added`.
+   */
+  readonly added?: number
 }
 
 export interface Table {
@@ -27,6 +32,11 @@ export interface Table {
    * paths may refer only to fields that `StoredEvent` in rows.ts provides.
    */
   readonly added?: number
+  /**
+   * The newest schema version that added one of `events` to the existing table, which is then rebuilt from stored rows.
+   * It is implied by a column that the same version added.
+   */
+  readonly revised?: number
   /** The path of a list. If present, the table gets one row per list item. */
   readonly items?: string
   /** If present, only events that have this value at this path produce rows. */

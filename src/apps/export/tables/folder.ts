@@ -75,15 +75,16 @@ export class TableFolder {
     return this.#manifest
   }
 
-  /** Backfills the tables that were added after an earlier release wrote this folder. Call this before `add`. */
+  /** Backfills the tables that were added or revised after an earlier release wrote this folder. Call this before `add`. */
   async fill(onProgress: (height: Height) => void): Promise<void> {
-    const { fillingFrom } = this.#manifest
+    const { fillingFrom, to } = this.#manifest
     if (fillingFrom === undefined) return
     const parts = this.#parts
-    for (const from of parts.heights('events').filter((it) => it >= fillingFrom)) {
+    const starts = parts.heights('events').filter((it) => it >= fillingFrom)
+    for (const [index, from] of starts.entries()) {
       if (Date.now() - this.#writtenMs >= PART_MS) this.#commit({ ...this.#manifest, fillingFrom: from })
       onProgress(from)
-      await parts.fill(from)
+      await parts.fill(from, (starts[index + 1] ?? to + 1) - 1)
     }
     // Recount the rows and files on disk, because an interrupted run may have written some of them.
     const tables = { ...this.#manifest.tables }

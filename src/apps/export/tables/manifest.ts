@@ -23,7 +23,7 @@ export interface Manifest {
   /** Hash of the block at `to`. Empty while there is none. */
   readonly hash: string
   /**
-   * Set while a backfill is pending. The `LATER_TABLES` may lack rows from this height on, and their counts in `tables`
+   * Set while a backfill is pending. The `LATER_TABLES` may lack rows or columns from this height on, and their counts in `tables`
    * may be too low.
    */
   readonly fillingFrom?: Height | undefined

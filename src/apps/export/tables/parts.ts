@@ -8,7 +8,7 @@ import { csvFile, readCsv } from './csv.ts'
 import { cannotContinue, type FileFormat } from './manifest.ts'
 import { parquetFile, readParquet } from './parquet.ts'
 import { type Row, rowsOfStored, type StoredEvent } from './rows.ts'
-import { LATER_EVENTS, LATER_TABLES, TABLES, type TableName } from './schema.ts'
+import { LATER_EVENTS, LATER_TABLES, REVISED_TABLES, TABLES, type TableName } from './schema.ts'
 
 export const UNFINISHED = '.unfinished'
 
@@ -40,7 +40,11 @@ export class Parts {
   }
 
   write(table: TableName, from: Height, rows: readonly Row[]): void {
-    writeWhole(this.#pathOf(table, from), (this.#format === 'csv' ? csvFile : parquetFile)(TABLES[table], rows))
+    writeWhole(this.#pathOf(table, from), this.#encode(table, rows))
+  }
+
+  #encode(table: TableName, rows: readonly Row[]): Uint8Array {
+    return (this.#format === 'csv' ? csvFile : parquetFile)(TABLES[table], rows)
   }
 
   /**
@@ -57,18 +61,37 @@ export class Parts {
     }
   }
 
-  /** Backfills the `LATER_TABLES` from the part of `events` that starts at `from`. This is idempotent. */
-  async fill(from: Height): Promise<void> {
+  /** Backfills the `LATER_TABLES` from the part of `events` that covers the blocks `from` to `to`. This is idempotent. */
+  async fill(from: Height, to: Height): Promise<void> {
     const events = await this.storedEvents(from, LATER_EVENTS)
     for (const table of LATER_TABLES) {
       const rows = rowsOfStored(table, events)
-      if (rows[0] === undefined) continue
-      // The new part is named after the height of its first row. That way, the only existing part that it can replace
-      // is an empty one that starts at the same block.
-      const first = Number(rows[0][0])
-      const stored = [...(await this.read(table, from)), ...(await this.read(table, first))]
-      if (stored.length === 0) this.write(table, first, rows)
+      if (REVISED_TABLES.includes(table)) this.#replace(table, from, to, rows)
+      else await this.#addIfMissing(table, from, rows)
     }
+  }
+
+  async #addIfMissing(table: TableName, from: Height, rows: readonly Row[]): Promise<void> {
+    if (rows[0] === undefined) return
+    // The new part is named after the height of its first row. That way, the only existing part that it can replace
+    // is an empty one that starts at the same block.
+    const first = Number(rows[0][0])
+    const stored = [...(await this.read(table, from)), ...(await this.read(table, first))]
+    if (stored.length === 0) this.write(table, first, rows)
+  }
+
+  /**
+   * Puts the rows of the blocks `from` to `to` into one part. An earlier backfill may have left another part in that
+   * range. It is emptied rather than deleted, so that after a crash no file that the manifest counts is missing.
+   */
+  #replace(table: TableName, from: Height, to: Height, rows: readonly Row[]): void {
+    if (rows.length > 0 || existsSync(this.#pathOf(table, from))) this.#writeIfChanged(table, from, rows)
+    for (const height of this.heights(table)) if (height > from && height <= to) this.#writeIfChanged(table, height, [])
+  }
+
+  #writeIfChanged(table: TableName, from: Height, rows: readonly Row[]): void {
+    const path = this.#pathOf(table, from)
+    if (!existsSync(path) || !readFileSync(path).equals(this.#encode(table, rows))) this.write(table, from, rows)
   }
 
   /** Returns the events of one part that have one of these names. */

@@ -18,7 +18,7 @@ export type { Column, Table } from './columns.ts'
  */
 
 /** Increase this whenever the rows that a block produces change. Tables and columns are only ever added. */
-export const SCHEMA_VERSION: number = 9
+export const SCHEMA_VERSION: number = 10
 
 const ALL = {
   ...CHAIN,
@@ -49,11 +49,17 @@ export const TABLE_NAMES = Object.keys(ALL) as readonly TableName[]
 export const tablesAfter = (version: number): readonly TableName[] =>
   TABLE_NAMES.filter((name) => (TABLES[name].added ?? 1) > version)
 
+/** The tables that gained columns or events after they were added. An earlier release's rows in them are replaced. */
+export const REVISED_TABLES: readonly TableName[] = TABLE_NAMES.filter((name) => {
+  const { revised, columns } = TABLES[name]
+  return revised !== undefined || columns.some(({ added }) => added !== undefined)
+})
+
 /**
- * The tables that an earlier release's export or database may lack. They are backfilled from `events` and
- * `transactions`.
+ * The tables that an earlier release's export or database may lack, in whole or in part. They are backfilled from
+ * `events` and `transactions`.
  */
-export const LATER_TABLES: readonly TableName[] = tablesAfter(1)
+export const LATER_TABLES: readonly TableName[] = [...new Set([...tablesAfter(1), ...REVISED_TABLES])]
 
 /** The events that produce rows in the `LATER_TABLES`. */
 export const LATER_EVENTS: readonly string[] = LATER_TABLES.flatMap((name) => TABLES[name].events ?? [])

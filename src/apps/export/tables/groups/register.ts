@@ -1,6 +1,6 @@
 import { boolean, eventTable, INSTRUMENT, integer, json, ORGANIZATION, text, time } from '../columns.ts'
 
-/** The tables for pki 2.4.0: instruments without keys, inspections, repairs, licences, cases and legal statuses. */
+/** The tables for pki 2.4.0 and later: instruments without keys, inspections, repairs, licences, cases and legal statuses. */
 
 const CHANGE = text('change', 'shortName', 'event name without `pki/`')
 const CAUSE = [
@@ -39,18 +39,27 @@ export const REGISTER = {
     ],
   }),
   instrument_inspections: eventTable({
-    about: 'One row per verification or rejection. Those in `instrument_withdrawals` do not count.',
+    about:
+      'One row per inspection. A passed `spot-check` or `complaint` renews nothing, and has no `verified_until`. Those in `instrument_withdrawals` do not count.',
     added: 9,
-    events: ['pki/inspected'],
+    events: ['pki/inspected', 'pki/checked'],
     columns: [
       INSTRUMENT,
       ...VISIT,
       ...CAUSE,
-      boolean('passed', 'data.passed', 'whether the instrument was verified'),
+      boolean('passed', 'data.passed', 'whether the instrument passed'),
       time('verified_until', 'data.untilMs', 'end of the verification period (exclusive)'),
       time('due_time', 'data.dueMs', 'deadline for repairing a rejected instrument'),
       integer('error_ppm', 'data.errorPpm', 'measured error, in parts per million'),
       text('certificate', 'data.certificate', 'number of the certificate or report'),
+      {
+        ...text(
+          'kind',
+          'data.kind',
+          '`initial`, `periodic`, `after-repair`, `spot-check` or `complaint`; null if none was stated',
+        ),
+        added: 10,
+      },
     ],
   }),
   instrument_repairs: eventTable({
@@ -62,17 +71,33 @@ export const REGISTER = {
       ...VISIT,
       ...CAUSE,
       text('repairer', 'data.repairer', "id of the repairer's licence"),
-      time('due_time', 'data.dueMs', 'deadline for the verification'),
+      time(
+        'due_time',
+        'data.dueMs',
+        'deadline for the verification, as stated; `instrument_statuses` has the one that applies',
+      ),
+      {
+        ...boolean(
+          'reported',
+          'data.reported',
+          "true if it is the repairer's own report, under pki 2.5.0 or later; otherwise null",
+        ),
+        added: 10,
+      },
     ],
   }),
   instrument_withdrawals: eventTable({
-    about: 'One row per entry that its authority has withdrawn.',
+    about: 'One row per withdrawn entry.',
     added: 9,
     events: ['pki/entry-withdrawn'],
     columns: [
       INSTRUMENT,
       ENTRY,
-      text('withdrawn', 'data.event', '`passed`, `rejected`, `repaired`, `verified`, `seal-broken` or `seal-renewed`'),
+      text(
+        'withdrawn',
+        'data.event',
+        '`passed`, `checked`, `rejected`, `repaired`, `verified`, `seal-broken` or `seal-renewed`',
+      ),
       time('effective_time', 'data.sinceMs', 'effective time of that entry'),
       ...CAUSE,
     ],
