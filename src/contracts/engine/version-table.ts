@@ -17,6 +17,8 @@ export interface VersionRow {
   readonly queries?: readonly string[]
   /** New arguments, by method or query. Older versions refuse them, so their handlers see `undefined`. */
   readonly arguments?: Readonly<Record<string, readonly string[]>>
+  /** Wider patterns for strings, each with the one that older versions have in its place. */
+  readonly patterns?: Readonly<Record<string, string>>
 }
 
 type RuleNames<Row> = Row extends { readonly rules: infer R } ? keyof R : never
@@ -121,7 +123,8 @@ function callsOf<Call extends Method | Query>(
   return Object.fromEntries(
     calls.map(([name, call]) => {
       const added = later.flatMap((row) => row.arguments?.[name] ?? [])
-      return [name, { ...call, summary: summaries[name] ?? call.summary, args: without(added, call.args) }]
+      const args = later.reduceRight((it, row) => narrowed(it, row.patterns), without(added, call.args))
+      return [name, { ...call, summary: summaries[name] ?? call.summary, args }]
     }),
   )
 }
@@ -130,6 +133,18 @@ function without(names: readonly string[], args: Schema): Schema {
   const { properties = {} } = args
   if (!names.some((name) => name in properties)) return args
   return object(Object.fromEntries(Object.entries(properties).filter(([name]) => !names.includes(name))))
+}
+
+function narrowed(schema: Schema, patterns: VersionRow['patterns']): Schema {
+  if (patterns === undefined) return schema
+  const { pattern, items, properties } = schema
+  const fields = Object.entries(properties ?? {}).map(([name, it]) => [name, narrowed(it, patterns)])
+  return {
+    ...schema,
+    ...(pattern && { pattern: patterns[pattern] ?? pattern }),
+    ...(items && { items: narrowed(items, patterns) }),
+    ...(properties && { properties: Object.fromEntries(fields) }),
+  }
 }
 
 const only = <T>(codes: readonly string[], texts: Readonly<Record<string, T>>): Readonly<Record<string, T>> =>

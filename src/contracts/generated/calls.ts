@@ -7,7 +7,7 @@ import type { HistoryEntry, InstrumentRecord, KeyStatus } from '../../metrology/
 import type { LegalStatus, StatusCounts } from '../../metrology/rules/pki/legal-status.ts'
 import type { LicenceRecord } from '../../metrology/rules/pki/licences.ts'
 import type { Registration } from '../../metrology/rules/pki/register.ts'
-import type { RegisterRow } from '../../metrology/rules/pki/register-row.ts'
+import type { RegisterRow, ReportPage } from '../../metrology/rules/pki/register-row.ts'
 import type { CryptographicVerdict } from '../../metrology/rules/pki/signed-record.ts'
 import type { Digest } from '../../protocol/types/view.ts'
 import type { Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.ts'
@@ -1907,13 +1907,14 @@ export interface PkiMethods {
     readonly change: 'amended' | 'entered' | 'removed'
   }
 
-  /** Records a verification until `untilMs`, or a rejection with the deadline `dueMs`. If only the day is known, `sinceMs` and `latestMs` are its first and last moment. A day's rejection outranks its pass, unless that has a higher `order`. */
+  /** Records a verification until `untilMs`, or a rejection with the deadline `dueMs`. If only the day is known, `sinceMs` and `latestMs` are its first and last moment. A day's rejection outranks its pass, unless that has a higher `order`. Passing a spot check or a complaint is recorded, but changes no status. */
   inspect(args: {
     readonly passed: boolean
     readonly instrument: string
     readonly untilMs?: number
     readonly errorPpm?: number
     readonly certificate?: string
+    readonly kind?: 'after-repair' | 'complaint' | 'initial' | 'periodic' | 'spot-check'
     readonly sinceMs?: number
     readonly latestMs?: number
     readonly order?: number
@@ -1927,7 +1928,7 @@ export interface PkiMethods {
     readonly untilMs: number | null
   }
 
-  /** Records a repair under a licence that was valid on its date. The instrument may be used until the licence's deadline for its verification, or until `dueMs` if an authority gives one. It lifts no suspension. */
+  /** Records a repair under a licence that was valid on its date. The instrument may be used until the licence's deadline for its verification, or until `dueMs` if an authority gives one, unless its period had ended before its rejection. A repairer must send its own report within 14 days. It lifts no suspension. */
   repair(args: {
     readonly repairer: string
     readonly instrument: string
@@ -1944,7 +1945,7 @@ export interface PkiMethods {
     readonly untilMs: number | null
   }
 
-  /** Withdraws an inspection, repair, period or seal entry of the caller's organization, by its position in the history. It stays visible, but no longer counts at any time. */
+  /** Withdraws an entry by its position in the history: an authority's own inspection, repair, period or seal entry, or a repairer's report, which the licence's issuer or an NMI may withdraw too. It stays visible, but no longer counts at any time. */
   withdrawEntry(args: { readonly instrument: string; readonly entry: number; readonly reason: string }): {
     readonly instrument: string
     readonly entry: number
@@ -2022,7 +2023,7 @@ export interface PkiQueries {
     readonly operator: string
     /** Its current seal numbers. */
     readonly seals: readonly string[]
-    /** Events in block order. */
+    /** Events in block order, apart from derived ones, which may come before other derived ones of a later date. */
     readonly history: readonly HistoryEntry[]
     /** Present only for an instrument without keys. */
     readonly registration?: Registration
@@ -2250,12 +2251,30 @@ export interface PkiQueries {
     readonly type?: string
     readonly approval?: string
     readonly search?: string
+    readonly holder?: string
+    readonly operator?: string
   }): {
     readonly instruments: readonly RegisterRow[]
     readonly counts: StatusCounts
     readonly due: number
     readonly next: string | null
   }
+
+  /** Counts the inspections dated from `fromMs` until before `toMs` by instrument type, kind and result, and the instruments by type and legal status at the end of that period. `by` selects the inspecting organization. Instruments without any entry by then are left out. Pass `next` as `after` until it is null, and sum up the pages. */
+  report(args: {
+    readonly fromMs: number
+    readonly toMs: number
+    readonly after?: string
+    readonly registrar?: string
+    readonly place?: string
+    readonly pump?: string
+    readonly type?: string
+    readonly approval?: string
+    readonly search?: string
+    readonly holder?: string
+    readonly operator?: string
+    readonly by?: string
+  }): ReportPage
 
   /** A repairer's licence with all its terms. */
   licence(args: { readonly repairer: string }): LicenceRecord

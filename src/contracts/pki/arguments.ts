@@ -4,6 +4,7 @@ import { KEY_USAGES } from '../../metrology/rules/pki/key-status.ts'
 import { Time } from '../engine/argument-types.ts'
 import { object, Type } from '../engine/type.ts'
 import { when } from '../engine/version-table.ts'
+import { PLAIN, TEXT } from './patterns.ts'
 import type { Rules } from './versions.ts'
 
 /** The contract's argument schemas. */
@@ -38,17 +39,13 @@ export const BATCH_RECORDS_MAX = 1_048_576
 
 export const Instrument = Type.String({ minLength: 1, maxLength: 96, pattern: '^[A-Za-z0-9][A-Za-z0-9._:-]*$' })
 export const Approval = Type.String({ minLength: 1, maxLength: 96, pattern: '^[A-Za-z0-9][A-Za-z0-9._:/-]*$' })
-/**
- * Like SHOWN_NAME, but also forbids quotes and backslashes, so that JSON escaping cannot lengthen the stored string.
- */
-export const PLAIN = '^[^\\u0000-\\u001f\\u007f-\\u009f\\u200e\\u200f\\u202a-\\u202e\\u2066-\\u2069"\\\\]+$'
-export const InstrumentType = Type.String({ minLength: 1, maxLength: 64, pattern: PLAIN })
+export const InstrumentType = Type.String({ minLength: 1, maxLength: 64, pattern: TEXT })
 export const Serial = Type.String({ minLength: 1, maxLength: 64, pattern: PLAIN })
 export const Signature = Type.String({ minLength: 1, maxLength: SIGNATURE_LENGTH_MAX })
 /** The signed message. For `ocmf` and `jws`, it is the whole record. */
 export const Message = Type.String({ maxLength: RECORD_LENGTH_MAX })
 export const Counter = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER })
-export const Reason = Type.String({ minLength: 1, maxLength: REASON_LENGTH_MAX, pattern: PLAIN })
+export const Reason = Type.String({ minLength: 1, maxLength: REASON_LENGTH_MAX, pattern: TEXT })
 export const KeyNumber = Type.Integer({ minimum: 1, maximum: KEYS_MAX })
 export const Key = Type.String({ minLength: 1, maxLength: PEM_LENGTH_MAX })
 export const Seals = Type.Array(

@@ -17,10 +17,12 @@ import { retire, revoke } from './keys/revocation.ts'
 import { emergencyRotate, rotate } from './keys/rotation.ts'
 import { refusals } from './refusals.ts'
 import { enter } from './register/entries.ts'
-import { inspect, repair, withdrawEntry } from './register/inspections.ts'
+import { inspect, repair } from './register/inspections.ts'
 import { licenceList, licenceQuery, license, revokeLicence } from './register/licences.ts'
 import { legalStatus, register } from './register/queries.ts'
+import { report } from './register/report.ts'
 import { breakSeal, renewSeal, setVerification } from './register/seals.ts'
+import { withdrawEntry } from './register/withdrawal.ts'
 import * as retiredAnchoring from './retired/anchoring.ts'
 import * as retiredSeals from './retired/seals.ts'
 import * as retiredSuspensions from './retired/suspensions.ts'
@@ -64,7 +66,7 @@ export const pki = (rules: Rules) =>
       exchange: exchange(rules),
       correctSerial: correctSerial(rules),
       correctEndorsement: correctEndorsement(rules),
-      enter,
+      enter: enter(rules),
       inspect: inspect(rules),
       repair: repair(rules),
       withdrawEntry: withdrawEntry(rules),
@@ -86,7 +88,8 @@ export const pki = (rules: Rules) =>
       archive: archiveQuery,
       byApproval: byApproval(rules),
       legalStatus,
-      register,
+      register: register(rules),
+      report,
       licence: licenceQuery,
       licences: licenceList,
     },

@@ -32,8 +32,10 @@ export const events = {
   'pki/amended': 'The values of an instrument without keys were replaced, for example after a move or a sale.',
   'pki/removed': 'An instrument without keys was removed from its register.',
   'pki/inspected': 'An instrument was verified or rejected at `sinceMs`: `passed`, and its `entry` in the history.',
+  'pki/checked':
+    'An instrument passed a spot check or a complaint at `sinceMs`, which does not renew its verification.',
   'pki/repaired': 'An instrument was repaired by `repairer` at `sinceMs`.',
-  'pki/entry-withdrawn': "An authority withdrew its `entry` in an instrument's history.",
+  'pki/entry-withdrawn': "The `entry` in an instrument's history was withdrawn.",
   'pki/licensed': 'A repairer was licensed for `kinds` of instruments, from `sinceMs` until `untilMs`.',
   'pki/licence-revoked': "A repairer's licence ended at `sinceMs`.",
   'pki/status-judged': "All `changes` of an instrument's legal status, past and future, as its history now stands.",

@@ -234,8 +234,13 @@ export const refusals = {
     remedy: 'Have the registrar or an NMI submit the call, or choose another id.',
   },
   'pki/not-own-entry': {
-    title: "The entry is not one of the organization's own inspections, repairs, periods or seals",
-    remedy: "Check the entry's number with `etalon meter show`.",
+    title: 'The organization may not withdraw this entry',
+    remedy:
+      "Check the entry's number with `etalon meter show`. An authority withdraws its own entries. A repairer's report is withdrawn by the repairer, its licence's issuer or an NMI.",
+  },
+  'pki/report-too-late': {
+    title: "A repairer's own report is dated more than 14 days back",
+    remedy: 'Have an authority record the repair.',
   },
   'pki/unknown-licence': {
     title: 'No repairer has this mark',

@@ -1,4 +1,5 @@
 import type { RulesOf, VersionRow } from '../engine/version-table.ts'
+import { PLAIN, TEXT } from './patterns.ts'
 
 export const VERSIONS = [
   { version: '2.0.0' },
@@ -78,7 +79,24 @@ export const VERSIONS = [
     rules: {
       /** A single record stores its counters only in the chain's tail, so it writes one row. A batch writes both. */
       writesOneRow: true,
+      /** An inspection has a kind, and a passed spot check renews nothing. */
+      knowsKinds: true,
+      /** A repairer's own report must be recent, and can be withdrawn. */
+      checksReports: true,
+      /** A repair revives no instrument whose period had ended, and of simultaneous entries the shortest applies. */
+      storesEffectiveEnds: true,
+      /** A derived entry goes before those with later dates, instead of restating them. */
+      insertsDerived: true,
+      /** Operators, repairers, withdrawals and retirements each have their own room in a history. */
+      separatesRooms: true,
+      /** A withdrawal restores the seals of the latest entry that still stands. */
+      restoresStandingSeals: true,
+      /** A row of `register` names the holder. */
+      listsHolders: true,
     },
+    queries: ['report'],
+    arguments: { inspect: ['kind'], register: ['holder', 'operator'] },
+    patterns: { [TEXT]: PLAIN },
   },
 ] as const satisfies readonly VersionRow[]
 

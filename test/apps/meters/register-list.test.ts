@@ -28,7 +28,7 @@ async function listed(selection: object) {
   }
   const query = (_contract: string, _name: string, args: never) => {
     requests += 1
-    return register.handler({ list } as never, args)
+    return register({ listsHolders: true } as never).handler({ list } as never, args)
   }
   return { ...(await listRegister({ query } as unknown as CoreClient, { timeMs: 2, ...selection })), requests }
 }

@@ -6,7 +6,7 @@ import { defineQuery } from '../../engine/contract.ts'
 import { object, Type } from '../../engine/type.ts'
 import { Approval, Instrument } from '../arguments.ts'
 import { approvals, instruments } from '../records.ts'
-import { REGISTER_SCAN_MAX, ROWS_LENGTH_MAX } from '../register/queries.ts'
+import { REGISTER_SCAN_MAX, ROWS_LENGTH_MAX } from '../register/selection.ts'
 import type { Rules } from '../versions.ts'
 
 /**

@@ -7,6 +7,8 @@ import type { MethodContext } from '../../engine/contract.ts'
 
 export const AUTHORITIES: readonly Role[] = ['nmi', 'notified-body', 'surveillance']
 
+export const isAuthority = ({ roles }: MethodContext['caller']): boolean => roles.some((it) => AUTHORITIES.includes(it))
+
 /** The authorities that may verify any instrument that their organization has not registered. */
 export const VERIFIERS: readonly Role[] = ['nmi', 'notified-body']
 

@@ -8,8 +8,9 @@ import { Instrument, KeyNumber, Reason, Serial } from '../arguments.ts'
 import type { Rules } from '../versions.ts'
 import { announceChange, changeEvents, linkApproval } from './announcements.ts'
 import { demandNotProposer, VERIFIERS } from './callers.ts'
-import { causeOf, entryOf, pastTime, storeLife } from './history.ts'
+import { causeOf, entryOf, pastTime } from './history.ts'
 import { loadInstrument, loadKey } from './instrument.ts'
+import { append } from './room.ts'
 import { unlistSerial } from './serials.ts'
 
 /** Corrections by authorities. */
@@ -31,7 +32,10 @@ export const correctSerial = (rules: Rules) =>
       if (serial === record.serial) return ctx.refuse('pki/already-recorded', `${instrument} has this serial number`)
       unlistSerial(ctx, record)
       ctx.emit('pki/corrected', { ...causeOf(ctx, instrument, reason), ...change })
-      storeLife(ctx, { ...record, serial }, { ...entryOf(ctx, 'corrected', null, { reason }), ...change })
+      append(ctx, rules, { ...record, serial }, 'operation', {
+        ...entryOf(ctx, 'corrected', null, { reason }),
+        ...change,
+      })
       if (rules.linksApprovals) linkApproval(ctx, record)
       return { instrument, ...change }
     },
@@ -75,7 +79,7 @@ export const correctEndorsement = (rules: Rules) =>
       const change = { sinceMs, previousSinceMs, activeSinceMs: isActive ? activeMs : null }
       ctx.emit('pki/corrected', { ...causeOf(ctx, instrument, reason), number: key, ...change })
       const corrected = { ...entryOf(ctx, 'corrected', key, { sinceMs, reason }), ...before }
-      announceChange(ctx, rules, storeLife(ctx, { ...record, history }, corrected, ...added))
+      announceChange(ctx, rules, append(ctx, rules, { ...record, history }, 'operation', corrected, ...added))
       return { instrument, key, ...change }
     },
   })

@@ -10,8 +10,9 @@ import { instruments } from '../records.ts'
 import type { Rules } from '../versions.ts'
 import { announceStatus, changeEvents, linkApproval } from './announcements.ts'
 import { demandOperator } from './callers.ts'
-import { causeOf, entryOf, pastTime, storeLife } from './history.ts'
+import { causeOf, entryOf, pastTime } from './history.ts'
 import { loadInstrument } from './instrument.ts'
+import { append } from './room.ts'
 
 /** The methods for operators: transferring an instrument, and exchanging it for another. */
 
@@ -41,7 +42,10 @@ export const transfer = (rules: Rules) =>
       }
       const change = { from: record.operator, to: operator }
       ctx.emit('pki/transferred', { ...causeOf(ctx, instrument, reason), ...change })
-      storeLife(ctx, { ...record, operator }, { ...entryOf(ctx, 'transferred', null, { reason }), ...change })
+      append(ctx, rules, { ...record, operator }, 'operation', {
+        ...entryOf(ctx, 'transferred', null, { reason }),
+        ...change,
+      })
       if (rules.linksApprovals) linkApproval(ctx, record)
       return { instrument, ...change, sinceMs: ctx.timeMs }
     },
@@ -82,13 +86,18 @@ export const exchange = (rules: Rules) =>
       for (const { number } of keys) ctx.emit('pki/retired', { ...cause, number, ...after })
       ctx.emit('pki/installed', { ...cause, instrument: successor, predecessor: instrument, sinceMs })
       const retired = keys.map(({ number }) => entryOf(ctx, 'retired', number, after))
-      const replaced = storeLife(
+      const replaced = append(
         ctx,
+        rules,
         old,
+        'operation',
         { ...entryOf(ctx, 'exchanged', null, { sinceMs, reason }), successor },
         ...retired,
       )
-      storeLife(ctx, next, { ...entryOf(ctx, 'installed', null, { sinceMs, reason }), predecessor: instrument })
+      append(ctx, rules, next, 'operation', {
+        ...entryOf(ctx, 'installed', null, { sinceMs, reason }),
+        predecessor: instrument,
+      })
       if (rules.linksApprovals) for (const record of [old, next]) linkApproval(ctx, record)
       if (rules.announcesStatus) announceStatus(ctx, replaced)
       return { instrument, successor, sinceMs }

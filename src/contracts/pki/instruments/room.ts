@@ -1,10 +1,10 @@
 import { openEntries } from '../../../metrology/rules/pki/cases.ts'
-import type { HistoryEntry, InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
+import type { HistoryEntry, InstrumentRecord, PkiEvent } from '../../../metrology/rules/pki/key-status.ts'
 import { encodeCanonical } from '../../engine/canonical.ts'
 import type { MethodContext } from '../../engine/contract.ts'
 import { instruments } from '../records.ts'
 import type { Rules } from '../versions.ts'
-import { ENTRY_LENGTH, HISTORY_MAX, REVOCATIONS_RESERVE_MAX, store } from './history.ts'
+import { ENTRY_LENGTH, HISTORY_MAX, store, storeLife } from './history.ts'
 import { listSerial } from './serials.ts'
 
 /**
@@ -15,24 +15,58 @@ import { listSerial } from './serials.ts'
  */
 
 /**
- * Maximum load of an instrument's history for authorities' entries: about 200 inspections. Suspensions, a rejection, a
- * removal and revocations have room beyond it.
+ * Maximum load of an instrument's history for inspections and repairs: about 200, or 120 if it has keys. Withdrawals,
+ * transfers, changes to keys, suspensions, a rejection, a removal and revocations have room beyond it.
  * @limit characters. Beyond the limit: `pki/history-full`
  */
 export const HISTORY_LOAD_MAX = 39_000
+/**
+ * Maximum number of entries in a history for keys and transfers together, and again for repairers' own reports. Neither
+ * an operator nor a repairer can thus use up the authorities' room. A retirement and a revocation still find room.
+ * @limit entries. Beyond the limit: `pki/history-full`
+ */
+export const PARTY_ENTRIES_MAX = 88
 
 /** The load up to which each kind of entry is accepted. */
 const ROOMS = {
   repairer: HISTORY_LOAD_MAX,
   authority: HISTORY_LOAD_MAX,
-  revocation: 44_800,
-  /** A removal, a broken seal, or a rejection of an instrument in use. None can be repeated without an `authority` entry. */
-  ban: 46_000,
+  withdrawal: 40_000,
+  /** A transfer, an exchange, a new key or a correction. */
+  operation: 41_600,
+  revocation: 47_000,
+  /** A removal, a broken seal, or a rejection of an instrument in use. None can be repeated without an entry of another kind. */
+  ban: 48_000,
+  retirement: 48_800,
   /** An open suspension adds no load. */
   suspension: Number.POSITIVE_INFINITY,
 } as const
 
 export type Room = keyof typeof ROOMS
+
+/** The rooms of pki 2.4.0, where operations and retirements are limited by the number of all entries. */
+const SHARED_ROOMS = { ...ROOMS, withdrawal: HISTORY_LOAD_MAX, revocation: 44_800, ban: 46_000 } as const
+
+const OPERATIONS: readonly PkiEvent[] = [
+  'proposed',
+  'endorsed',
+  'activated',
+  'retired',
+  'transferred',
+  'exchanged',
+  'installed',
+  'corrected',
+]
+
+/** Returns the number of entries that count against `PARTY_ENTRIES_MAX` for a new entry of this kind. */
+function partyEntries(rules: Rules, history: readonly HistoryEntry[], room: Room): number {
+  if (room === 'operation') return history.filter(({ event }) => OPERATIONS.includes(event)).length
+  if (room !== 'repairer') return 0
+  if (!rules.separatesRooms) return history.length
+  // A report also causes derived entries, and may cause a withdrawal.
+  const repairers = new Set(history.filter(({ reported }) => reported).map(({ by }) => by))
+  return history.filter(({ by, event }) => repairers.has(by) && !OPERATIONS.includes(event)).length
+}
 
 /** Returns the `suspended` entries in force, also those of keys that are no longer in use. */
 export const allOpenEntries = ({ history, keys }: InstrumentRecord): readonly HistoryEntry[] =>
@@ -46,18 +80,25 @@ function withoutDetails(entry: HistoryEntry): HistoryEntry {
 const lengthOf = (value: HistoryEntry | readonly HistoryEntry[]): number => encodeCanonical(value).length
 
 /** Stores a record, and drops details from its history as needed. */
-function storeWithin(ctx: MethodContext<'pki/history-full'>, record: InstrumentRecord, room: Room): InstrumentRecord {
+function storeWithin(
+  ctx: MethodContext<'pki/history-full'>,
+  rules: Rules,
+  record: InstrumentRecord,
+  room: Room,
+): InstrumentRecord {
   const history = [...record.history]
   const refuse = (): never => ctx.refuse('pki/history-full', `the history of ${record.instrument} is full`)
-  // A repairer must not use up the room of the authorities.
-  if (room === 'repairer' && history.length > HISTORY_MAX - REVOCATIONS_RESERVE_MAX) refuse()
+  if (partyEntries(rules, history, room) > PARTY_ENTRIES_MAX) refuse()
   const length = lengthOf(history)
   // Earlier versions rely on the average length of an entry.
   let excess = length - Math.min(history.length, HISTORY_MAX) * ENTRY_LENGTH
   if (excess > 0 || length > HISTORY_LOAD_MAX) {
     const open = allOpenEntries(record)
     const others = [...history.entries()].filter(([, entry]) => !open.includes(entry))
-    if (lengthOf(others.map(([, entry]) => withoutDetails(entry))) > ROOMS[room]) refuse()
+    if (
+      lengthOf(others.map(([, entry]) => withoutDetails(entry))) > (rules.separatesRooms ? ROOMS : SHARED_ROOMS)[room]
+    )
+      refuse()
     // In a short history only the new entry is too long. In a long one, the oldest details matter least.
     for (const [position, entry] of history.length > HISTORY_MAX ? others : others.toReversed()) {
       if (excess <= 0) break
@@ -70,25 +111,29 @@ function storeWithin(ctx: MethodContext<'pki/history-full'>, record: InstrumentR
   return after
 }
 
-/** Appends the entries of a revocation, for which every history keeps room. */
-export function storeRevocation(
+/** Appends the entries of a change to an instrument's keys, and stores its record. */
+export function storeKeyChange(
   ctx: MethodContext<'pki/history-full'>,
   rules: Rules,
   record: InstrumentRecord,
+  room: 'operation' | 'revocation' | 'retirement',
   ...entries: readonly HistoryEntry[]
 ): InstrumentRecord {
-  if (!rules.limitsHistoryByLoad) return store(ctx, record, ...entries)
-  return storeWithin(ctx, { ...record, history: [...record.history, ...entries] }, 'revocation')
+  const isByLoad = room === 'revocation' ? rules.limitsHistoryByLoad : rules.separatesRooms
+  if (!isByLoad) return store(ctx, record, ...entries)
+  return storeWithin(ctx, rules, { ...record, history: [...record.history, ...entries] }, room)
 }
 
 /** Appends entries to an instrument's history, and stores its record. */
 export function append(
   ctx: MethodContext<'pki/history-full', 'pki/serial-listed'>,
+  rules: Rules,
   record: InstrumentRecord,
   room: Room,
   ...entries: readonly HistoryEntry[]
 ): InstrumentRecord {
-  const after = storeWithin(ctx, { ...record, history: [...record.history, ...entries] }, room)
+  if (room === 'operation' && !rules.separatesRooms) return storeLife(ctx, record, ...entries)
+  const after = storeWithin(ctx, rules, { ...record, history: [...record.history, ...entries] }, room)
   listSerial(ctx, after)
   return after
 }

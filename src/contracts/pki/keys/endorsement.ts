@@ -10,8 +10,9 @@ import { defineMethod, type MethodContext } from '../../engine/contract.ts'
 import { object, Type } from '../../engine/type.ts'
 import { Attested, Instrument, KeyNumber } from '../arguments.ts'
 import { announceChange, changeEvents } from '../instruments/announcements.ts'
-import { entryOf, pastTime, store } from '../instruments/history.ts'
+import { entryOf, pastTime } from '../instruments/history.ts'
 import { loadInstrument, loadKey } from '../instruments/instrument.ts'
+import { storeKeyChange } from '../instruments/room.ts'
 import type { Rules } from '../versions.ts'
 import { reserveActive } from './new-key.ts'
 
@@ -62,7 +63,7 @@ export const endorse = (rules: Rules) =>
       if (active) reserveActive(ctx, instrument, key)
       const keys = record.keys.map((it) => (it.number === number ? { ...it, possession } : it))
       const endorsed = entryOf(ctx, 'endorsed', number, { sinceMs: since })
-      const after = store(ctx, { ...record, keys }, endorsed, ...activated)
+      const after = storeKeyChange(ctx, rules, { ...record, keys }, 'operation', endorsed, ...activated)
       const attestation = attested === undefined ? {} : { attested, sinceMs: since }
       ctx.emit('pki/endorsed', { instrument, number, organization, by: ctx.caller.member, ...attestation })
       if (active) ctx.emit('pki/activated', { instrument, number })

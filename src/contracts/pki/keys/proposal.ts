@@ -8,8 +8,9 @@ import { organizations } from '../../identity/model.ts'
 import { checkApproval } from '../approvals/validity.ts'
 import { Approval, Instrument, InstrumentType, newKeyArguments, Seals, Serial, Usages } from '../arguments.ts'
 import { announceChange, changeEvents } from '../instruments/announcements.ts'
-import { entryOf, store } from '../instruments/history.ts'
+import { entryOf } from '../instruments/history.ts'
 import { loadInstrument } from '../instruments/instrument.ts'
+import { storeKeyChange } from '../instruments/room.ts'
 import { listSerial } from '../instruments/serials.ts'
 import { instruments } from '../records.ts'
 import { examineKey } from '../tasks.ts'
@@ -139,7 +140,7 @@ export const addKey = (rules: Rules) =>
       const { validUntilMs } = expiry
       const { parsed, possession } = admitKey(ctx, instrument, validUntilMs, before.serial)
       const { record, key } = withKey(ctx, before, parsed, { usages, validUntilMs, replaces: null, possession })
-      const after = store(ctx, record, ...birthOf(ctx, instrument, key))
+      const after = storeKeyChange(ctx, rules, record, 'operation', ...birthOf(ctx, instrument, key))
       demandExpiryKept(ctx, instrument, expiry)
       const result = announceKey(ctx, after, key)
       announceChange(ctx, rules, after)

@@ -6,9 +6,9 @@ import { when } from '../../engine/version-table.ts'
 import { Reason, SCOPE } from '../arguments.ts'
 import { announceChange, changeEvents } from '../instruments/announcements.ts'
 import { demandRegistrar, isParty } from '../instruments/callers.ts'
-import { causeOf, entryOf, pastTime, store } from '../instruments/history.ts'
+import { causeOf, entryOf, pastTime } from '../instruments/history.ts'
 import { loadInstrument, loadKey, named } from '../instruments/instrument.ts'
-import { storeRevocation } from '../instruments/room.ts'
+import { storeKeyChange } from '../instruments/room.ts'
 import { isRemoved, remove } from '../register/removal.ts'
 import type { Rules } from '../versions.ts'
 
@@ -46,7 +46,13 @@ export const revoke = (rules: Rules) =>
       if (known !== undefined && (since >= known || count >= REVOCATIONS_MAX)) {
         return ctx.refuse('pki/already-revoked', `${named(instrument, number)} is invalid since ${known}`)
       }
-      const after = storeRevocation(ctx, rules, record, entryOf(ctx, 'revoked', number, { sinceMs: since, reason }))
+      const after = storeKeyChange(
+        ctx,
+        rules,
+        record,
+        'revocation',
+        entryOf(ctx, 'revoked', number, { sinceMs: since, reason }),
+      )
       ctx.emit('pki/revoked', { instrument, number, organization, reason, invalidSinceMs: since, by })
       announceChange(ctx, rules, after)
       return { instrument, key: number, status: 'revoked', invalidSinceMs: since }
@@ -74,7 +80,7 @@ export const retire = (rules: Rules) =>
       if (rules.keepsRegister && record.registration !== undefined && wanted === undefined) {
         demandRegistrar(ctx, instrument, record.registration.registrar)
         if (isRemoved(record)) return ctx.refuse('pki/wrong-state', `${instrument} is removed`)
-        announceChange(ctx, rules, remove(ctx, record, reason))
+        announceChange(ctx, rules, remove(ctx, rules, record, reason))
         return { instrument, key: 0, status: 'retired' }
       }
       const { number } = loadKey(ctx, record, wanted)
@@ -83,7 +89,7 @@ export const retire = (rules: Rules) =>
       const standing = standingOf(record, number)
       if (isOver(standing))
         return ctx.refuse('pki/wrong-state', `the status of ${named(instrument, number)} is ${standing}`)
-      const after = store(ctx, record, entryOf(ctx, 'retired', number, { reason }))
+      const after = storeKeyChange(ctx, rules, record, 'retirement', entryOf(ctx, 'retired', number, { reason }))
       ctx.emit('pki/retired', { ...causeOf(ctx, instrument, reason), number })
       announceChange(ctx, rules, after)
       return { instrument, key: number, status: standingOf(after, number) }

@@ -8,9 +8,9 @@ import { when } from '../../engine/version-table.ts'
 import { Attested, Instrument, KeyNumber, newKeyArguments, Reason, Signature } from '../arguments.ts'
 import { announceChange, changeEvents } from '../instruments/announcements.ts'
 import { isParty } from '../instruments/callers.ts'
-import { entryOf, pastTime, store } from '../instruments/history.ts'
+import { entryOf, pastTime } from '../instruments/history.ts'
 import { demandActive, loadInstrument, loadKey, NOT_ACTIVE } from '../instruments/instrument.ts'
-import { storeRevocation } from '../instruments/room.ts'
+import { storeKeyChange } from '../instruments/room.ts'
 import type { Rules } from '../versions.ts'
 import { demandExpiryKept, expiryOf } from './expiry.ts'
 import { SIGNATURE_COST } from './measuring-key.ts'
@@ -77,9 +77,11 @@ export const rotate = (rules: Rules) =>
       const { record, key } = withKey(ctx, before, parsed, terms)
       reserveActive(ctx, instrument, key)
       const { number } = key
-      const after = store(
+      const after = storeKeyChange(
         ctx,
+        rules,
         record,
+        'operation',
         entryOf(ctx, 'retired', old.number),
         entryOf(ctx, 'proposed', number),
         entryOf(ctx, 'activated', number),
@@ -141,10 +143,11 @@ export const emergencyRotate = (rules: Rules) =>
       reserveActive(ctx, instrument, key)
       const { number } = key
       const revokes = standingOf(before, old.number) !== 'revoked'
-      const after = storeRevocation(
+      const after = storeKeyChange(
         ctx,
         rules,
         record,
+        'revocation',
         ...(revokes ? [entryOf(ctx, 'revoked', old.number, { sinceMs: since, reason })] : []),
         entryOf(ctx, 'proposed', number, { reason }),
         entryOf(ctx, 'activated', number, { reason }),

@@ -1,5 +1,6 @@
+import { INSPECTION_KINDS } from '../../../metrology/rules/pki/register.ts'
 import { Type } from '../../engine/type.ts'
-import { PLAIN } from '../arguments.ts'
+import { PLAIN, TEXT } from '../patterns.ts'
 
 /** The argument schemas of the register and of cases. */
 
@@ -14,7 +15,8 @@ export const Repairer = reference(96)
 export const Pump = Type.String({ minLength: 1, maxLength: 3, pattern: '^[1-9][0-9]{0,2}$' })
 export const CaseName = Type.String({ minLength: 1, maxLength: 64, pattern: PLAIN })
 /** A make, an approval or a certificate, as a register writes it. */
-export const RegisterText = Type.String({ minLength: 1, maxLength: 96, pattern: PLAIN })
+export const RegisterText = Type.String({ minLength: 1, maxLength: 96, pattern: TEXT })
+export const Kind = Type.Union(INSPECTION_KINDS.map(Type.Literal))
 /** An event's position among those of its day. */
 export const Order = Type.Integer({ minimum: 0, maximum: 9_999 })
 /** A position in an instrument's history, from 0. */

@@ -1,44 +1,21 @@
-import { CONDITION_EVENTS, conditionsOf, factsOf } from '../../../metrology/rules/pki/condition.ts'
-import { type HistoryEntry, type InstrumentRecord, isSealBroken } from '../../../metrology/rules/pki/key-status.ts'
-import { verifiedUntilMs } from '../../../metrology/rules/pki/legal-life.ts'
-import { isBarred } from '../../../metrology/rules/pki/legal-status.ts'
+import { factsOf } from '../../../metrology/rules/pki/condition.ts'
+import { withEffectiveEnds } from '../../../metrology/rules/pki/effective-ends.ts'
+import { standingEntries } from '../../../metrology/rules/pki/inspections.ts'
+import type { HistoryEntry, InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
 import type { MethodContext } from '../../engine/contract.ts'
 import { announceChange, changeEvents } from '../instruments/announcements.ts'
-import { causeOf, entryOf } from '../instruments/history.ts'
+import { causeOf } from '../instruments/history.ts'
 import { append, type Room } from '../instruments/room.ts'
 import type { Rules } from '../versions.ts'
+import { withDerived } from './derived.ts'
 
-/** Records a change of an instrument's condition, and restates it for the readers of keys' histories. */
-
-/** Maximum number of derived entries per call, which keeps its events within the limit of a receipt. */
-const DERIVED_MAX = 48
-
-/** The end of a derived period that stands for none, because readers of earlier releases require an end. */
-const LAST_DAY_MS = 253_402_214_400_000
+/** Records a change of an instrument's condition, with its seals. */
 
 /**
- * Returns the entries to append so that a key's status and the verification period, as every release computes them,
- * agree with the instrument's condition at all times. There the last recorded entry applies, so a correction at one
- * time hides all later entries, which the loop then restates.
+ * Maximum number of derived events per call, which keeps its events within the limit of a receipt.
+ * @limit events. Beyond the limit: Only the last are emitted. `pki/status-judged` is always complete.
  */
-function derivedEntries(ctx: MethodContext<never>, recorded: readonly HistoryEntry[]): readonly HistoryEntry[] {
-  const conditionAt = conditionsOf(recorded)
-  const history = [...recorded]
-  const times = recorded.filter(({ event }) => CONDITION_EVENTS.includes(event)).map(({ sinceMs }) => sinceMs)
-  for (const sinceMs of [...new Set(times)].sort((a, b) => a - b)) {
-    const { condition, untilMs } = conditionAt(sinceMs)
-    const derive = (event: HistoryEntry['event']): HistoryEntry => ({
-      ...entryOf(ctx, event, null, { sinceMs, reason: condition }),
-      derived: true,
-    })
-    if (isBarred(condition) !== isSealBroken(history.filter((it) => it.sinceMs <= sinceMs)))
-      history.push(derive(isBarred(condition) ? 'seal-broken' : 'seal-renewed'))
-    // A rejected instrument's key may not sign, so its period does not matter.
-    if (condition !== 'rejected' && (untilMs ?? LAST_DAY_MS) !== (verifiedUntilMs({ history }, sinceMs) ?? LAST_DAY_MS))
-      history.push({ ...derive('verified'), untilMs: untilMs ?? LAST_DAY_MS })
-  }
-  return history.slice(recorded.length)
-}
+export const DERIVED_EVENTS_MAX = 48
 
 /** The events that `appendCondition` may emit. */
 export const conditionEvents = (rules: Rules) =>
@@ -54,28 +31,51 @@ export function appendCondition(
   entry: HistoryEntry,
   room: Room,
 ): InstrumentRecord {
-  const recorded = [...record.history, entry]
-  const derived = record.keys.length === 0 ? [] : derivedEntries(ctx, recorded)
-  if (derived.length > DERIVED_MAX) ctx.refuse('pki/history-full', `${record.instrument} has too many later events`)
-  for (const { event, reason, sinceMs, untilMs = null } of derived) {
+  const stated = [...record.history, entry]
+  const recorded = rules.storesEffectiveEnds ? withEffectiveEnds(stated) : stated
+  const history = record.keys.length === 0 ? recorded : withDerived(ctx, rules, recorded)
+  // Readers of events also take the last one, so the entries that have moved are announced again.
+  const derived = history.filter((it, position) => it !== recorded[position])
+  if (derived.length > DERIVED_EVENTS_MAX && !rules.insertsDerived)
+    ctx.refuse('pki/history-full', `${record.instrument} has too many later events`)
+  for (const { event, reason, sinceMs, untilMs = null } of derived.slice(-DERIVED_EVENTS_MAX)) {
     const data = { ...causeOf(ctx, record.instrument, reason), sinceMs, derived: true }
     if (event === 'verified') ctx.emit('pki/verified', { ...data, untilMs })
     else ctx.emit(event === 'seal-broken' ? 'pki/seal-broken' : 'pki/seal-renewed', { ...data, seals: record.seals })
   }
-  const after = append(ctx, record, room, entry, ...derived)
+  const after = append(ctx, rules, { ...record, history }, room)
   announceChange(ctx, rules, after)
   return after
 }
 
+const appliesSeals = (it: HistoryEntry): boolean =>
+  it.event === 'seal-renewed' || (it.event !== 'seal-broken' && 'seals' in it)
+
 /** Gives the instrument an entry's seals, unless an entry with a later date has applied others. */
-export function withSeals(record: InstrumentRecord, entry: HistoryEntry): readonly [InstrumentRecord, HistoryEntry] {
+export function withSeals(
+  rules: Rules,
+  record: InstrumentRecord,
+  entry: HistoryEntry,
+): readonly [InstrumentRecord, HistoryEntry] {
   const { seals, sinceMs } = entry
-  const reseals = (it: HistoryEntry): boolean =>
-    it.event === 'seal-renewed' || (it.event !== 'seal-broken' && 'seals' in it)
-  if (seals === undefined || factsOf(record.history).some((it) => reseals(it) && it.sinceMs > sinceMs))
-    return [record, entry]
+  if (seals === undefined) return [record, entry]
+  const others = rules.knowsKinds ? standingEntries(record.history) : factsOf(record.history)
+  if (others.some((it) => appliesSeals(it) && it.sinceMs > sinceMs)) return [record, entry]
   return [
     { ...record, seals },
     { ...entry, previousSeals: record.seals },
   ]
+}
+
+/** Returns the seals that an instrument has once the entry at `position` is withdrawn. */
+export function sealsWithout(rules: Rules, { history, seals }: InstrumentRecord, position: number): readonly string[] {
+  const entry = history[position]
+  if (entry?.seals?.join('\n') !== seals.join('\n')) return seals
+  if (!rules.restoresStandingSeals) return entry.previousSeals ?? seals
+  if (!appliesSeals(entry)) return seals
+  const others = standingEntries(history).filter((it) => appliesSeals(it) && it.position !== position)
+  const latest = others.toSorted((a, b) => a.sinceMs - b.sinceMs).at(-1)
+  // Entries before pki 2.4.0 have no seals, and long histories drop them. The next entry names those that it replaced.
+  const next = history.slice((latest?.position ?? -1) + 1).find((it) => 'previousSeals' in it)
+  return latest?.seals ?? next?.previousSeals ?? seals
 }

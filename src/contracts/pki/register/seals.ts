@@ -8,6 +8,7 @@ import {
   AUTHORITIES,
   demandIndependent,
   demandNotProposer,
+  isAuthority,
   isParty,
   restrictSurveillance,
 } from '../instruments/callers.ts'
@@ -31,8 +32,7 @@ export const breakSeal = (rules: Rules) =>
     refusals: [...REFUSALS, 'pki/not-concerned', 'pki/seal-already-broken'],
     handler(ctx, { instrument, reason, ...given }) {
       const record = loadInstrument(ctx, instrument)
-      const { organization, roles } = ctx.caller
-      if (!isParty(record, organization) && !roles.some((role) => AUTHORITIES.includes(role)))
+      if (!isParty(record, ctx.caller.organization) && !isAuthority(ctx.caller))
         return ctx.refuse('pki/not-concerned', `${record.operator || 'no member'} operates ${instrument}`)
       if (breaksOf(factsOf(record.history)).some(({ toMs }) => toMs > ctx.timeMs))
         return ctx.refuse('pki/seal-already-broken', `the seal of ${instrument} is already broken`)
@@ -65,7 +65,7 @@ export const renewSeal = (rules: Rules) =>
         return ctx.refuse('pki/later-event', `the seal of ${instrument} was broken at ${later.sinceMs}`)
       ctx.emit('pki/seal-renewed', { ...causeOf(ctx, instrument, reason), sinceMs, seals, replaced: record.seals })
       const entry = { ...entryOf(ctx, 'seal-renewed', null, { sinceMs, reason }), seals }
-      appendCondition(ctx, rules, ...withSeals(record, entry), 'authority')
+      appendCondition(ctx, rules, ...withSeals(rules, record, entry), 'authority')
       return { instrument, seals, replaced: record.seals }
     },
   })

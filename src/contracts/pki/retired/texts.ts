@@ -38,4 +38,24 @@ export const FORMER_TEXTS: readonly FormerTexts[] = [
       },
     },
   },
+  {
+    until: '2.4.0',
+    summaries: {
+      inspect:
+        "Records a verification until `untilMs`, or a rejection with the deadline `dueMs`. If only the day is known, `sinceMs` and `latestMs` are its first and last moment. A day's rejection outranks its pass, unless that has a higher `order`.",
+      repair:
+        "Records a repair under a licence that was valid on its date. The instrument may be used until the licence's deadline for its verification, or until `dueMs` if an authority gives one. It lifts no suspension.",
+      withdrawEntry:
+        "Withdraws an inspection, repair, period or seal entry of the caller's organization, by its position in the history. It stays visible, but no longer counts at any time.",
+    },
+    events: {
+      'pki/entry-withdrawn': "An authority withdrew its `entry` in an instrument's history.",
+    },
+    refusals: {
+      'pki/not-own-entry': {
+        title: "The entry is not one of the organization's own inspections, repairs, periods or seals",
+        remedy: "Check the entry's number with `etalon meter show`.",
+      },
+    },
+  },
 ]

@@ -72,7 +72,11 @@ export const suspend = (rules: Rules) =>
       const marks = defined({ reserved: reserved || undefined })
       ctx.emit('pki/suspended', { ...causeOf(ctx, instrument, reason), number: key, sinceMs, case: name, ...marks })
       const entry = { ...entryOf(ctx, 'suspended', key, { sinceMs, reason }), ...marks }
-      announceChange(ctx, rules, append(ctx, record, 'suspension', name === reason ? entry : { ...entry, case: name }))
+      announceChange(
+        ctx,
+        rules,
+        append(ctx, rules, record, 'suspension', name === reason ? entry : { ...entry, case: name }),
+      )
       return { instrument, key, sinceMs, case: name }
     },
   })
@@ -168,7 +172,7 @@ export const resume = (rules: Rules) =>
       if (event === 'lifted') ctx.emit('pki/suspension-lifted', { ...cause, sinceMs, imposedBy: closed.by })
       ctx.emit('pki/case-closed', { ...cause, sinceMs, case: closed.name, imposedBy: closed.by })
       const closes = closed.entries.map((it) => record.history.indexOf(it))
-      const after = append(ctx, record, 'authority', { ...entry, closes })
+      const after = append(ctx, rules, record, 'authority', { ...entry, closes })
       announceChange(ctx, rules, after)
       const remaining = casesOf(after).map((it) => ({ key: it.key, by: it.by, reserved: it.reserved, case: it.name }))
       return { instrument, key, sinceMs, case: closed.name, ...(remaining.length > 0 ? { remaining } : {}) }

@@ -1,3 +1,4 @@
+import { defined } from '../../../base/defined.ts'
 import type { TimeMs } from '../../../protocol/types/index.ts'
 import type { HistoryEntry, PkiEvent } from './key-status.ts'
 
@@ -87,8 +88,11 @@ export const earlierOf = (a: TimeMs | null, b: TimeMs | null): TimeMs | null =>
 
 const UNKNOWN: ConditionAt = { condition: 'unknown', sinceMs: null, untilMs: null, dueMs: null }
 
+/** The condition after a step, with the end of the last verification period, which a rejection does not change. */
+export type Phase = ConditionAt & Step & { readonly periodEndMs: TimeMs | null }
+
 /** Returns the condition after each step, apart from broken seals and the passing of time. */
-function phasesOf(facts: readonly Fact[]): readonly (ConditionAt & { readonly atMs: TimeMs })[] {
+export function phasesOf(facts: readonly Fact[]): readonly Phase[] {
   // A period that was still running when `setVerification` recorded it replaces the later ones recorded before it.
   const overriding = facts.filter(({ event, past }) => event === 'verified' && !past)
   let periodEndMs: TimeMs | null = null
@@ -109,7 +113,7 @@ function phasesOf(facts: readonly Fact[]): readonly (ConditionAt & { readonly at
       use = { condition: 'repaired', sinceMs: atMs, untilMs, dueMs: untilMs }
     }
     if (mends(fact)) rejection = undefined
-    return { ...(rejection ?? use), atMs }
+    return { ...(rejection ?? use), atMs, fact, periodEndMs }
   })
 }
 
@@ -135,6 +139,13 @@ export function conditionsOf(history: readonly HistoryEntry[]): (timeMs: TimeMs)
     if (untilMs !== null && timeMs >= untilMs) return { condition: 'expired', sinceMs: untilMs, untilMs, dueMs }
     return { condition, sinceMs, untilMs, dueMs }
   }
+}
+
+/** Returns an entry with the period and the deadline that its author stated, instead of those that apply. */
+export function asStated<Entry extends HistoryEntry>(entry: Entry): Entry {
+  const { untilMs, dueMs, ...rest } = entry
+  const { statedUntilMs = untilMs, statedDueMs = dueMs } = entry
+  return { ...rest, ...defined({ untilMs: statedUntilMs ?? undefined, dueMs: statedDueMs ?? undefined }) } as Entry
 }
 
 /** The fields that make two inspections or repairs the same event. */

@@ -1,5 +1,6 @@
 import type { Height, TimeMs } from '../../../protocol/types/index.ts'
 import { type Condition, type ConditionAt, conditionsOf, earlierOf } from './condition.ts'
+import { withEffectiveEnds } from './effective-ends.ts'
 import { type InstrumentRecord, isOver, isSuspended, type KeyStatus, NOW_KNOWN, statusAt } from './key-status.ts'
 
 /** An instrument's legal status at any time. It applies to instruments with and without keys, of every version. */
@@ -35,7 +36,8 @@ export function standingsOf(
   knownAtHeight: Height = NOW_KNOWN,
 ): (timeMs: TimeMs) => LegalStanding {
   const history = record.history.filter(({ height }) => height <= knownAtHeight)
-  const conditionAt = conditionsOf(history)
+  // The stored ends follow from the whole history.
+  const conditionAt = conditionsOf(history.length < record.history.length ? withEffectiveEnds(history) : history)
   const known = record.keys.filter(({ number }) => history.some(({ key }) => key === number))
   const measuring = known.filter(({ usages }) => usages.includes('measure'))
   const keys = measuring.length > 0 ? measuring : known

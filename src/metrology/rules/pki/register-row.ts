@@ -1,5 +1,6 @@
 import { defaultKey, type InstrumentRecord, type KeyStatus, standingOf } from './key-status.ts'
-import type { LegalStanding } from './legal-status.ts'
+import type { LegalStanding, LegalStatus } from './legal-status.ts'
+import type { InspectionKind } from './register.ts'
 
 /** An instrument in a list, with its legal status. A value that the instrument does not have is `null`. */
 export type RegisterRow = LegalStanding & {
@@ -11,9 +12,29 @@ export type RegisterRow = LegalStanding & {
   readonly registrar: string | null
   readonly place: string | null
   readonly pump: string | null
+  /** Missing if the network runs a version of pki before 2.5.0. */
+  readonly holder?: string | null
   readonly operator: string | null
   /** The latest status of its default key, apart from expiry. */
   readonly keyStatus: KeyStatus | null
+}
+
+/** A number of inspections. `kind` is `null` for those that were recorded without one. */
+export type InspectionCount = {
+  readonly type: string
+  readonly kind: InspectionKind | null
+  readonly passed: boolean
+  readonly count: number
+}
+
+/** A number of instruments. */
+export type StatusCount = { readonly type: string; readonly status: LegalStatus; readonly count: number }
+
+/** One page of the query `report`. */
+export type ReportPage = {
+  readonly inspections: readonly InspectionCount[]
+  readonly statuses: readonly StatusCount[]
+  readonly next: string | null
 }
 
 export function registerRow(record: InstrumentRecord, standing: LegalStanding): RegisterRow {

@@ -1,6 +1,6 @@
 import type { TimeMs } from '../../../protocol/types/index.ts'
 
-/** What pki 2.4.0 adds to an instrument's record: registrations without keys, inspections, repairs and cases. */
+/** The register's part of an instrument's record: registrations without keys, inspections, repairs and cases. */
 
 /** What an authority has entered about an instrument without keys. */
 export type Registration = {
@@ -19,7 +19,12 @@ export type Registration = {
   readonly public: boolean
 }
 
-/** The fields of a history entry that pki 2.4.0 adds. */
+/** The kinds of inspection. */
+export const INSPECTION_KINDS = ['initial', 'periodic', 'after-repair', 'spot-check', 'complaint'] as const
+/** Why an instrument was inspected. Passing a `spot-check` or a `complaint` does not renew its verification. */
+export type InspectionKind = (typeof INSPECTION_KINDS)[number]
+
+/** The fields of a history entry that belong to the register. */
 export type RegisterDetails = {
   /** For `suspended`, the name of its case. Without it, the reason is the name. */
   readonly case?: string
@@ -31,9 +36,20 @@ export type RegisterDetails = {
   readonly order?: number
   /** For `rejected`, the deadline for the repair. For `repaired`, the deadline for the verification. */
   readonly dueMs?: TimeMs
-  /** For `passed` and `rejected`, the measured error in parts per million. */
+  /**
+   * For `repaired`, the deadline that the licence or the authority gave, or `null` if there was none. `dueMs` is then the
+   * one that applies, which the rest of the history can bring forward.
+   */
+  readonly statedDueMs?: TimeMs | null
+  /** For one of several simultaneous passes, the end that it stated. `untilMs` is then the one that applies. */
+  readonly statedUntilMs?: TimeMs | null
+  /** For `passed`, `checked` and `rejected`, why the instrument was inspected. */
+  readonly kind?: InspectionKind
+  /** For `repaired`, set if the repairer sent the report itself. */
+  readonly reported?: true
+  /** For inspections, the measured error in parts per million. */
   readonly errorPpm?: number
-  /** For `passed` and `rejected`, the number of the certificate or report. */
+  /** For inspections, the number of the certificate or report. */
   readonly certificate?: string
   /** The seals that were applied, or for `seal-broken`, those that were broken. */
   readonly seals?: readonly string[]
