@@ -1,9 +1,16 @@
 -- Which readings are not valid, and why?
 -- docs/how-to/query-with-sql.md states its assumptions.
 WITH history AS (
-  SELECT instrument, change, effective_time, coalesce(replaces, key_number) AS key_number,
+  SELECT instrument, height, change, effective_time, coalesce(replaces, key_number) AS key_number,
     row_number() OVER (ORDER BY height, transaction_index, event_index) AS step
   FROM instrument_history
+), announced AS (
+  -- The contract's newest announcement has all rejections and broken seals, after withdrawals and in the order of their dates.
+  SELECT * FROM (
+    SELECT *, lead(valid_from) OVER (PARTITION BY instrument, height, transaction_index, event_index ORDER BY item_index) AS valid_until,
+      rank() OVER (PARTITION BY instrument ORDER BY height DESC, transaction_index DESC, event_index DESC) AS age
+    FROM instrument_statuses
+  ) AS spans WHERE age = 1
 ), revoked AS (
   SELECT instrument, key_number, min(effective_time) AS since FROM history WHERE change = 'revoked' GROUP BY 1, 2
 ), corrected AS (
@@ -29,12 +36,9 @@ WITH history AS (
   WHERE active_since BETWEEN earliest AND local_time + INTERVAL '12 hours' AND active_since <= block_time
   UNION
   SELECT d.transaction_id, d.instrument, d.key_number, d.active_since, h.effective_time
-  FROM dated d JOIN history h USING (instrument)
+  FROM dated d
+  JOIN (SELECT instrument, effective_time FROM history UNION SELECT instrument, valid_from FROM announced) h USING (instrument)
   WHERE h.effective_time BETWEEN d.earliest AND d.local_time + INTERVAL '12 hours' AND h.effective_time <= d.block_time
-), spans AS (
-  SELECT *, lead(valid_from) OVER (PARTITION BY instrument, height, transaction_index ORDER BY item_index) AS valid_until,
-    rank() OVER (PARTITION BY instrument ORDER BY height DESC, transaction_index DESC) AS age
-  FROM instrument_statuses
 ), statuses AS (
   SELECT m.transaction_id, m.moment, CASE
     WHEN bool_or(change = 'revoked') THEN 'the key was already revoked'
@@ -44,12 +48,15 @@ WITH history AS (
        = max(step) FILTER (WHERE change IN ('suspended', 'resumed') AND h.key_number IS NULL)
       OR max(step) FILTER (WHERE change = 'suspended' AND h.key_number IS NOT NULL)
        = max(step) FILTER (WHERE change IN ('suspended', 'resumed') AND h.key_number IS NOT NULL) THEN 'the key was suspended'
-    WHEN max(step) FILTER (WHERE change = 'seal-broken')
-       = max(step) FILTER (WHERE change IN ('seal-broken', 'seal-renewed'))
+    -- Only a version before pki 2.4.0 changes a seal without an announcement.
+    WHEN coalesce(
+        max(step) FILTER (WHERE change IN ('seal-broken', 'seal-renewed') AND h.height > coalesce(s.height, 0))
+          = coalesce(max(step) FILTER (WHERE change = 'seal-broken'), 0),
+        bool_or(s.condition IN ('rejected', 'seal-broken')))
       THEN CASE WHEN bool_or(s.condition = 'rejected') THEN 'the instrument had been rejected' ELSE 'the seal was broken' END
     END AS fault
   FROM moments m
-  LEFT JOIN spans s ON s.instrument = m.instrument AND s.age = 1
+  LEFT JOIN announced s ON s.instrument = m.instrument
     AND s.valid_from <= m.moment AND coalesce(m.moment < s.valid_until, true)
   LEFT JOIN history h ON h.instrument = m.instrument
     AND coalesce(h.key_number, m.key_number) = m.key_number AND h.effective_time <= m.moment
@@ -60,7 +67,10 @@ WITH history AS (
 ), judged AS (
   SELECT *, CASE
     WHEN is_later AND coalesce(fault, '') NOT IN ('the key was already revoked', 'the key was already retired') THEN NULL
-    WHEN revoked_since <= block_time OR last_without_fault IS NULL OR legal_verdict = 'not-entitled' THEN true
+    WHEN revoked_since <= block_time OR last_without_fault IS NULL THEN true
+    -- A gateway may have exported its verdict before the entry that caused it was withdrawn.
+    WHEN legal_verdict = 'not-entitled'
+      THEN nullif(instrument NOT IN (SELECT instrument FROM instrument_withdrawals), false)
     WHEN legal_verdict = 'undecided' AND active_since IS NULL AND last_without_fault < (
       SELECT max(effective_time) FROM history h
       WHERE h.instrument = d.instrument AND h.key_number = d.key_number AND change = 'endorsed' AND effective_time <= judged_time
@@ -75,6 +85,7 @@ WITH history AS (
   SELECT height, transaction_index, instrument, key_number, counter, value, unit, invalid, transaction_id, CASE
       WHEN NOT invalid THEN 'the key was entitled at the time of the record'
       WHEN invalid IS NULL AND is_later THEN 'the record is dated later than what is known about its key'
+      WHEN invalid IS NULL AND legal_verdict = 'not-entitled' THEN 'the gateway may have judged the record by an entry that is now withdrawn'
       WHEN invalid IS NULL THEN 'the time zone is not signed, and the key was entitled only at some of the possible times'
       WHEN revoked_since <= block_time AND earliest < revoked_since
         THEN 'the record is dated before the revocation, but was not anchored by then; a stolen key can state any time'
@@ -88,6 +99,7 @@ WITH history AS (
       ELSE 'each record of a batch has a verdict of its own' END, NULL, block_time, records
   FROM instrument_batches LEFT JOIN revoked USING (instrument, key_number)
   WHERE instrument IN (SELECT instrument FROM history WHERE change IN ('revoked', 'suspended', 'seal-broken'))
+    OR instrument IN (SELECT instrument FROM announced WHERE condition IN ('rejected', 'seal-broken'))
     OR instrument IN (SELECT instrument FROM instrument_life WHERE change = 'exchanged' OR active_since IS NOT NULL)
   UNION ALL
   SELECT NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL,

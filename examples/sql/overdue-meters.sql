@@ -1,29 +1,36 @@
 -- Which meters are overdue for verification?
--- docs/how-to/query-with-sql.md states its assumptions.
-WITH history AS (
-  SELECT *, row_number() OVER (ORDER BY height, transaction_index, event_index) AS step
-  FROM instrument_history
-), meters AS (
-  SELECT instrument,
-    coalesce(max(block_time) FILTER (WHERE change = 'seal-renewed'),
-             min(block_time) FILTER (WHERE change = 'activated')) AS verified,
-    coalesce(max(step) FILTER (WHERE change = 'seal-broken'), 0)
-      > coalesce(max(step) FILTER (WHERE change = 'seal-renewed'), 0) AS seal_broken
-  FROM history
-  GROUP BY instrument
-), keys_in_use AS (
-  SELECT instrument, key_number FROM history WHERE change IN ('activated', 'rotated')
-  EXCEPT SELECT instrument, key_number FROM history WHERE change IN ('retired', 'revoked')
-  EXCEPT SELECT instrument, replaces FROM history WHERE change = 'rotated'
-), life AS (
-  SELECT *, row_number() OVER (PARTITION BY instrument, change ORDER BY height DESC, transaction_index DESC, event_index DESC) AS age
-  FROM instrument_life
+-- docs/how-to/query-with-sql.md states its assumptions. The statuses are those of legal-status.sql.
+WITH today AS (SELECT now() AS moment), announced AS (
+  -- Each announcement starts in 1970, and replaces all earlier ones.
+  SELECT DISTINCT ON (instrument) instrument, height, transaction_index, status, condition, verified_until, due_time
+  FROM instrument_statuses, today WHERE valid_from <= moment
+  ORDER BY instrument, height DESC, transaction_index DESC, event_index DESC, item_index DESC
+), changes AS (
+  SELECT instrument, height, transaction_index, change FROM instrument_history
+  UNION ALL SELECT instrument, height, transaction_index, change FROM instrument_register
+  UNION ALL SELECT instrument, height, transaction_index, change FROM instrument_life
+  WHERE change = 'verified' OR key_number IS NOT NULL
+), undecided AS (
+  -- No status was announced for these changes. Entering an instrument needs none, because its status stays unknown.
+  SELECT DISTINCT instrument FROM changes AS c LEFT JOIN announced AS a USING (instrument)
+  WHERE CASE WHEN a.height IS NULL THEN change NOT IN ('entered', 'amended')
+    ELSE (c.height, c.transaction_index) > (a.height, a.transaction_index) END
+), entries AS (
+  SELECT DISTINCT ON (instrument) * FROM instrument_register WHERE change <> 'removed'
+  ORDER BY instrument, height DESC, transaction_index DESC
+), statuses AS (
+  SELECT instrument, coalesce(status, 'unknown') AS status, coalesce(condition, 'unknown') AS condition, verified_until, due_time
+  FROM announced FULL JOIN entries USING (instrument)
+  WHERE NOT EXISTS (SELECT 1 FROM undecided WHERE undecided.instrument = coalesce(announced.instrument, entries.instrument))
+  UNION ALL SELECT instrument, NULL, NULL, NULL, NULL FROM undecided
+), transfers AS (
+  SELECT DISTINCT ON (instrument) instrument, operator FROM instrument_life WHERE change = 'transferred'
+  ORDER BY instrument, height DESC, transaction_index DESC
 )
-SELECT i.instrument, coalesce(t.operator, i.operator) AS operator, coalesce(v.effective_time, m.verified) AS verified, m.seal_broken
-FROM instruments i
-JOIN meters m ON m.instrument = i.instrument
-LEFT JOIN life v ON v.instrument = i.instrument AND v.change = 'verified' AND v.age = 1
-LEFT JOIN life t ON t.instrument = i.instrument AND t.change = 'transferred' AND t.age = 1
-WHERE i.instrument IN (SELECT instrument FROM keys_in_use)
-  AND (m.seal_broken OR coalesce(v.verified_until, m.verified + INTERVAL '8 years') <= (SELECT max(block_time) FROM blocks))
-ORDER BY i.height, i.transaction_index;
+SELECT instrument, coalesce(t.operator, i.operator) AS operator, holder, status, condition, verified_until, due_time,
+  CASE WHEN status IS NULL THEN 'the tables cannot decide its status; ask etalon meter list' END AS note
+FROM statuses LEFT JOIN entries USING (instrument) LEFT JOIN instruments AS i USING (instrument)
+LEFT JOIN transfers AS t USING (instrument) CROSS JOIN today
+WHERE status IS NULL OR status <> 'removed'
+  AND (condition IN ('rejected', 'seal-broken', 'repaired') OR verified_until <= moment + INTERVAL '0 days')
+ORDER BY status IS NULL, instrument COLLATE "C";

@@ -97,9 +97,10 @@ describe('the tables exported from a network', () => {
       const ofBothMeters = stolen.toSpliced(answers[1]?.findIndex(([it]) => it === 'gaps') ?? 0, 0, batch)
       expect(answers).toEqual([
         [
-          ['opened', 'utility', TIME, true],
-          ['lapsed', 'nmi', 1_000, false],
-          ['rollers', 'utility', 1_000, false],
+          ['lapsed', 'nmi', null, 'expired', 'expired', 2_000, null, null],
+          ['opened', 'utility', null, 'seal-broken', 'seal-broken', null, null, null],
+          ['rollers', 'utility', null, 'expired', 'expired', 2_000, null, null],
+          ['utility::7', null, null, 'rejected', 'rejected', 1_000, null, null],
         ],
         [
           ...ofBothMeters,
@@ -117,17 +118,12 @@ describe('the tables exported from a network', () => {
     }
   })
 
-  it('show every meter in use as overdue if the query date is moved nine years ahead', async () => {
-    const later = questions()[0]?.replace(
-      'max(block_time) FROM blocks',
-      "max(block_time) + INTERVAL '9 years' FROM blocks",
+  it('list as overdue the instruments that the contract lists as due', async () => {
+    const { instruments } = await network.client(0, 0).query('pki', 'register', { timeMs: Date.now(), onlyDue: true })
+    const rows = await parquet.query(questions()[0] ?? '')
+    expect(rows.map(([instrument, , , status]) => ({ instrument, status }))).toMatchObject(
+      instruments.map(({ instrument, status }) => ({ instrument, status })),
     )
-    expect((await parquet.query(later ?? '')).map(([instrument]) => instrument).sort()).toEqual([
-      'gaps',
-      'lapsed',
-      'opened',
-      'rollers',
-    ])
   })
 
   it('can be searched for a meter by its current serial number', async () => {
