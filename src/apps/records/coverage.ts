@@ -2,7 +2,7 @@ import type { CryptoSuite } from '../../base/crypto/index.ts'
 import type { LightClient } from '../../client/light-client.ts'
 import { blockTimeOf, type ProvenState, readStateFile } from '../../client/reads/state-file.ts'
 import type { BatchLegalVerdict } from '../../metrology/rules/pki/batch-verdict.ts'
-import type { KeyStatus } from '../../metrology/rules/pki/key-status.ts'
+import type { HistoryEntry, KeyStatus } from '../../metrology/rules/pki/key-status.ts'
 import type { LegalStatus } from '../../metrology/rules/pki/legal-status.ts'
 import type { TimeMs } from '../../protocol/types/index.ts'
 
@@ -38,10 +38,14 @@ export const readDatedState = (
   provenAtMs: blockTimeOf(sha256, text),
 })
 
+/** Returns the block time of a history's newest entry. Derived entries are skipped, because they are not in block order. */
+export const lastRecordedMs = (history: readonly Pick<HistoryEntry, 'timeMs' | 'derived'>[]): TimeMs =>
+  history.findLast(({ derived }) => !derived)?.timeMs ?? 0
+
 /** Returns the time up to which a state is known. A slow clock must not hide the events that it already contains. */
 export function knownUntilMs({ provenAtMs, value }: DatedState): TimeMs {
-  const { history } = (value ?? {}) as { readonly history?: readonly { readonly timeMs: TimeMs }[] }
-  return provenAtMs ?? Math.max(Date.now(), history?.at(-1)?.timeMs ?? 0)
+  const { history = [] } = (value ?? {}) as { readonly history?: readonly HistoryEntry[] }
+  return provenAtMs ?? Math.max(Date.now(), lastRecordedMs(history))
 }
 
 export const isAfterProof = (timeMs: TimeMs, provenAtMs: TimeMs): boolean => timeMs > provenAtMs + CLOCK_MARGIN_MS

@@ -24,6 +24,7 @@ export {
   CLOCK_MARGIN_MS,
   type DatedState,
   isAfterProof,
+  lastRecordedMs,
   readDatedState,
   withinEvidence,
 } from './coverage.ts'

@@ -5,6 +5,7 @@ import { isProblem } from '../../metrology/formats/frozen/problem.ts'
 import type { KeyCurve } from '../../metrology/formats/frozen/public-key.ts'
 import { readAnyRecord } from '../../metrology/rules/pki/any-record.ts'
 import { conditionsOf } from '../../metrology/rules/pki/condition.ts'
+import { withEffectiveEnds } from '../../metrology/rules/pki/effective-ends.ts'
 import {
   defaultKey,
   type InstrumentRecord,
@@ -97,7 +98,7 @@ export function entitlementOf(
   const key = record && keyOf(record, chosen)
   const status = record === undefined ? 'unknown' : statusAt(record, chosen, timeMs, known)
   const history = record?.history.filter(({ height }) => height <= known) ?? []
-  const { untilMs } = conditionsOf(history)(timeMs)
+  const { untilMs } = conditionsOf(known < height ? withEffectiveEnds(history) : history)(timeMs)
   const legalStatus = record === undefined ? 'unknown' : legalStatusAt(record, timeMs, known).status
   const isLater = isAfterProof(timeMs, knownUntilMs(state))
   const isOpen = isLater && !isLasting(record?.registration === undefined ? status : legalStatus)

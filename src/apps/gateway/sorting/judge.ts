@@ -8,7 +8,7 @@ import { judgedTime, judgeKey } from '../../../metrology/rules/pki/record-verdic
 import { CONTRACT_FORMATS, checkRecord, type SignedRecord } from '../../../metrology/rules/pki/signed-record.ts'
 import type { TimeMs } from '../../../protocol/types/index.ts'
 import { chainTimeOf } from '../../bills/index.ts'
-import { fleetLeaf, readCorrectedRecord } from '../../records/index.ts'
+import { fleetLeaf, lastRecordedMs, readCorrectedRecord } from '../../records/index.ts'
 import { idIn, idName, isNamedBy, namesIn } from '../directory/names.ts'
 import { type TrackedFacts, trackedFactsOf } from '../findings.ts'
 import { idPrefix, KEYS, type Key } from '../store/keys.ts'
@@ -234,9 +234,9 @@ function acceptedOf(signer: Signer, { source, receivedMs, isClosed }: Delivery, 
  * of `pki.anchor`, which are applied again when the proof of a batched record is verified.
  */
 function objection({ organization, nowMs }: Judging, { instrument, key, signed }: Signer): Reason | undefined {
-  // Use the later of the network time and the time of the instrument's last history entry, because the network time may
+  // Use the later of the network time and the time of the instrument's newest history entry, because the network time may
   // lag behind the block that activated the key.
-  const anchoredMs = Math.max(nowMs, instrument.history.at(-1)?.timeMs ?? 0)
+  const anchoredMs = Math.max(nowMs, lastRecordedMs(instrument.history))
   const legal = judgeKey(instrument, key, { timeMs: judgedTime(signed) ?? anchoredMs, anchoredMs })
   const { verdict, status } = judgeInAllZones(instrument, { key, signed, legal }, anchoredMs)
   if (verdict === 'not-entitled') {
