@@ -82,6 +82,7 @@ const READING: readonly Way[] = [
   reading('contracts logbook', REPLICA),
   reading('meter list'),
   reading('meter list --status verified'),
+  reading('meter report --year 2026 --zone UTC'),
   reading('meter show m-1'),
   reading('meter status m-1'),
   reading('meter proof m-1 --out proof-2.json'),

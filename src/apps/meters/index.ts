@@ -10,6 +10,7 @@ export { countOtherUsers } from './billing/own-file.ts'
 export { runBills } from './billing/run.ts'
 export { CaseChoice, casesText, isCase, whyNotClosedAlone } from './case-choice.ts'
 export { fieldRecords } from './field-records.ts'
+export { lapsedRepair } from './lapsed-repair.ts'
 export type { Action, AnyAction, EventMethod, LifeMethod, ListMethod, Located, Refusal } from './lists/action.ts'
 export { DryRun } from './lists/dry-run.ts'
 export { CHANGES, Edition } from './lists/edition.ts'
@@ -58,9 +59,10 @@ export {
   REPAIR_FIELDS,
   type RegisterFile,
 } from './readers/lists/register-columns.ts'
-export { expandedDate } from './readers/lists/times.ts'
+export { expandedDate, startOfDay } from './readers/lists/times.ts'
 export { instantsOf, zoneNamed } from './readers/zones.ts'
 export { listRegister, parseDue, type RegisterList } from './register-list.ts'
+export { type RegisterReport, readReport } from './register-report.ts'
 export {
   type ApprovalQuestion,
   type ApprovalStatus,

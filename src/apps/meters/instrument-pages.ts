@@ -16,3 +16,18 @@ export async function* instrumentPages<Page extends { readonly next: string | nu
     after = page.next
   }
 }
+
+/**
+ * Returns a handler for a query's errors, which names the version of pki that has the query.
+ * @param feature what the query provides, in the plural
+ */
+export const needsVersion =
+  (feature: string, least: string) =>
+  (error: unknown): never => {
+    if (!(error instanceof EtalonError && error.code === 'runtime/unknown-query')) throw error
+    throw EtalonError.reported(
+      'runtime/unknown-query',
+      `${feature} need pki ${least}, but the network runs an older version`,
+      'Have its organizations switch, as docs/how-to/upgrade.md describes. `etalon meter show` gives the status of one instrument.',
+    )
+  }

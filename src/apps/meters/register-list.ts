@@ -1,4 +1,3 @@
-import { EtalonError } from '../../base/errors.ts'
 import { parseTime } from '../../base/time-text.ts'
 import { DAY_MS } from '../../base/units.ts'
 import type { QueryArgs } from '../../client/calls/typed.ts'
@@ -6,7 +5,7 @@ import type { CoreClient } from '../../client/index.ts'
 import { LEGAL_STATUSES, type StatusCounts } from '../../metrology/rules/pki/legal-status.ts'
 import type { RegisterRow } from '../../metrology/rules/pki/register-row.ts'
 import type { Height, TimeMs } from '../../protocol/types/index.ts'
-import { instrumentPages } from './instrument-pages.ts'
+import { instrumentPages, needsVersion } from './instrument-pages.ts'
 
 /** Lists instruments by their legal status, through all pages of the `register` query. */
 
@@ -54,7 +53,7 @@ export async function listRegister(
     const room = { limit: Math.min(limit - instruments.length, PAGE_ROWS_MAX), countAll: true }
     return client
       .query('pki', 'register', { ...selection, ...room, ...position }, { minHeight })
-      .catch(explainOlderVersion)
+      .catch(needsVersion('lists by legal status', '2.4.0'))
   })
   for await (const page of pages) {
     instruments.push(...page.instruments)
@@ -62,13 +61,4 @@ export async function listRegister(
     due += page.due
   }
   return { instruments, counts, due }
-}
-
-function explainOlderVersion(error: unknown): never {
-  if (!(error instanceof EtalonError && error.code === 'runtime/unknown-query')) throw error
-  throw EtalonError.reported(
-    'runtime/unknown-query',
-    'lists by legal status need pki 2.4.0, but the network runs an older version',
-    'Have its organizations switch, as docs/how-to/upgrade.md describes. `etalon meter show` gives the status of one instrument.',
-  )
 }

@@ -21,6 +21,7 @@ import {
 import { list } from './list.ts'
 import { readings } from './readings.ts'
 import { anchor, signRecord, verifyRecord } from './records.ts'
+import { report } from './report.ts'
 import { series } from './series.ts'
 import { check, proof, show, status } from './status.ts'
 import { resume, suspend } from './suspensions.ts'
@@ -51,6 +52,7 @@ export const meter = group('meter')
   .addCommand(approveType)
   .addCommand(withdrawType)
   .addCommand(list)
+  .addCommand(report)
   .addCommand(show)
   .addCommand(status)
   .addCommand(proof)

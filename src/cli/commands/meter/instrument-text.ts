@@ -1,9 +1,11 @@
-import { type ApprovalStatus, approvalText } from '../../../apps/meters/index.ts'
+import { type ApprovalStatus, approvalText, lapsedRepair } from '../../../apps/meters/index.ts'
 import { timeText } from '../../../base/time-text.ts'
 import { casesOf, type SuspensionCase } from '../../../metrology/rules/pki/cases.ts'
+import { asStated } from '../../../metrology/rules/pki/condition.ts'
 import { type HistoryEntry, type InstrumentRecord, standingOf } from '../../../metrology/rules/pki/key-status.ts'
 import { lastMove } from '../../../metrology/rules/pki/legal-life.ts'
 import type { LegalStanding } from '../../../metrology/rules/pki/legal-status.ts'
+import type { Height, TimeMs } from '../../../protocol/types/index.ts'
 import { card, columns, indent } from '../../table.ts'
 
 /** Formats an instrument's record and its legal status. */
@@ -28,6 +30,21 @@ export function standingText({ status, sinceMs, untilMs, dueMs }: LegalStanding)
   }[status]
 }
 
+/** Explains why an instrument is expired although it was repaired. */
+export function expiryFields(
+  record: InstrumentRecord,
+  standing: LegalStanding,
+  timeMs: TimeMs,
+  knownAt?: Height,
+): Field[] {
+  const repair = lapsedRepair(record, standing, timeMs, knownAt)
+  if (repair === undefined) return []
+  const cause = repair.wasUsable
+    ? 'was not followed by a verification in time'
+    : 'does not renew a period that had ended'
+  return [['because', `the repair of ${timeText(repair.sinceMs)} ${cause}`]]
+}
+
 /** Returns what an authority has entered about an instrument without keys. */
 const registrationFields = ({ registration }: InstrumentRecord): Field[] => [
   ...optional('make', registration?.make),
@@ -49,6 +66,7 @@ function caseText({ key, by, sinceMs, reserved, name, entries }: SuspensionCase)
 export function recordText(
   record: InstrumentRecord,
   standing: LegalStanding,
+  timeMs: TimeMs,
   approval: ApprovalStatus | undefined,
 ): string {
   const { instrument, type, organization, operator, registration } = record
@@ -63,6 +81,7 @@ export function recordText(
   const origin = registration === undefined ? `of ${organization}` : `in the register of ${registration.registrar}`
   const head = card(`${instrument}: ${type} ${origin}${operator === '' ? '' : `, operated by ${operator}`}`, [
     ['status', standingText(standing)],
+    ...expiryFields(record, standing, timeMs),
     ['approval', approval === undefined ? (registration?.approval ?? 'none') : approvalText(approval)],
     ['serial', record.serial ?? 'none'],
     ['seals', record.seals.join(', ') || 'none'],
@@ -81,7 +100,9 @@ function historyRows(history: readonly HistoryEntry[]): string[][] {
   const withdrawn = new Set(history.map(({ withdraws }) => withdraws))
   return history.flatMap((it, position) => {
     if (it.derived) return []
-    const details = [withdrawn.has(position) ? 'WITHDRAWN' : '', detailsOf(it, history).join(', '), it.reason]
+    const isWithdrawn = withdrawn.has(position)
+    const facts = detailsOf(isWithdrawn ? asStated(it) : it, history).join(', ')
+    const details = [isWithdrawn ? 'WITHDRAWN' : '', facts, it.reason]
     const scope = it.key === null ? 'instrument' : `key ${it.key}`
     const since = `since ${timeText(it.sinceMs)}`
     return [
@@ -93,16 +114,22 @@ function historyRows(history: readonly HistoryEntry[]): string[][] {
 /** Formats the details specific to a history entry's kind of event. */
 function detailsOf(it: HistoryEntry, history: readonly HistoryEntry[]): string[] {
   const closed = history[it.closes?.[0] ?? -1]
+  const stated = asStated(it)
   const details = [
+    it.kind,
+    it.event === 'checked' && 'passed without renewing the verification',
     it.case && `case "${it.case}"`,
     closed && `case "${closed.case ?? closed.reason}" by ${closed.by}`,
     it.reserved && 'reserved',
     (it.event === 'lifted' || it.event === 'case-closed') && 'other suspensions remained',
-    timed('until', it.untilMs),
-    timed('due', it.dueMs),
+    timed('until', stated.untilMs),
+    it.untilMs !== stated.untilMs && timed('shortened by a simultaneous pass to', it.untilMs),
+    timed('due', stated.dueMs),
+    it.dueMs !== stated.dueMs && timed('limited to the end of the period at', it.dueMs),
     it.errorPpm !== undefined && `error ${it.errorPpm / 10_000} %`,
     it.certificate && `certificate ${it.certificate}`,
     it.repairer && `repairer ${it.repairer}`,
+    it.reported && 'reported by the repairer',
     it.seals?.length && `seals ${it.seals.join(' ')}`,
     it.withdraws !== undefined && `entry ${it.withdraws}`,
     it.place && `place ${it.place}`,

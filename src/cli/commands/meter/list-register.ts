@@ -1,5 +1,7 @@
 import { listRegister, parseDue, type RegisterList } from '../../../apps/meters/index.ts'
+import { runsVersion } from '../../../apps/operations/index.ts'
 import { defined } from '../../../base/defined.ts'
+import { EtalonError } from '../../../base/errors.ts'
 import { timeText } from '../../../base/time-text.ts'
 import type { EtalonClient } from '../../../entries/client.ts'
 import { csvLine } from '../../../metrology/formats/spreadsheet.ts'
@@ -7,15 +9,24 @@ import { LEGAL_STATUSES, type LegalStatus } from '../../../metrology/rules/pki/l
 import type { RegisterRow } from '../../../metrology/rules/pki/register-row.ts'
 import { printResult, say, usage } from '../../output.ts'
 import { columns } from '../../table.ts'
+import { UPGRADE } from './pki-version.ts'
 import { grouped } from './shown-tally.ts'
 
 /** Lists instruments by their legal status. */
 
-export const FILTERS = ['status', 'due', 'place', 'pump', 'registrar', 'type'] as const
+export const FILTERS = ['status', 'due', 'place', 'pump', 'registrar', 'type', 'holder', 'operator'] as const
 
-type Options = Partial<
-  Readonly<Record<'due' | 'place' | 'pump' | 'registrar' | 'type' | 'approval' | 'after', string>>
-> & {
+/** The options that select instruments, in lists and in reports. */
+export const SELECTING = {
+  place: ['--place <reference>', 'only instruments at this place, or within it, as north/7 is within north'],
+  pump: ['--pump <n>', 'only instruments of this pump'],
+  registrar: ['--registrar <organization>', "only instruments in this authority's register"],
+  type: ['--type <type>', 'only instruments of exactly this type'],
+  holder: ['--holder <reference>', "only instruments of this holder, by its reference in the registrar's database"],
+  operator: ['--operator <organization>', 'only instruments that this member operates'],
+} as const
+
+type Options = Partial<Readonly<Record<keyof typeof SELECTING | 'due' | 'approval' | 'after', string>>> & {
   readonly status?: readonly string[]
   readonly csv?: true
   readonly json?: boolean
@@ -49,14 +60,36 @@ const COLUMNS: Readonly<Record<string, (row: RegisterRow) => string | null>> = {
   status: (it) => it.status,
   expires: (it) => time(it.untilMs),
   deadline: (it) => time(it.dueMs),
+  holder: (it) => it.holder ?? null,
 }
 const TEXT_COLUMNS = ['instrument', 'type', 'place', 'pump', 'status', 'expires', 'deadline']
 
-function rowsText(rows: readonly RegisterRow[], isCsv: boolean): string {
-  const titles = isCsv ? Object.keys(COLUMNS) : TEXT_COLUMNS.filter((title) => rows.some((it) => COLUMNS[title]?.(it)))
-  const cells = [titles, ...rows.map((row) => titles.map((title) => COLUMNS[title]?.(row) ?? ''))]
-  if (isCsv) return cells.map((it) => csvLine(it, ',').trimEnd()).join('\n')
-  return rows.length === 0 ? 'no instruments' : columns(cells)
+const cellsOf = (rows: readonly RegisterRow[], titles: readonly string[]): (readonly string[])[] => [
+  titles,
+  ...rows.map((row) => titles.map((title) => COLUMNS[title]?.(row) ?? '')),
+]
+
+function tableText(rows: readonly RegisterRow[]): string {
+  const titles = TEXT_COLUMNS.filter((title) => rows.some((it) => COLUMNS[title]?.(it)))
+  return rows.length === 0 ? 'no instruments' : columns(cellsOf(rows, titles))
+}
+
+/** Leaves out the holders if the network does not list them, because empty cells would read as "none". */
+function csvText(rows: readonly RegisterRow[], hasHolders: boolean): string {
+  const titles = Object.keys(COLUMNS).filter((title) => hasHolders || title !== 'holder')
+  return cellsOf(rows, titles)
+    .map((it) => csvLine(it).trimEnd())
+    .join('\n')
+}
+
+const listsHolders = (client: EtalonClient): Promise<boolean> => runsVersion(client, 'pki', '2.5.0')
+
+async function demandFilters(client: EtalonClient, options: Options): Promise<void> {
+  const filter = (['holder', 'operator'] as const).find((it) => options[it] !== undefined)
+  if (filter === undefined || (await listsHolders(client))) return
+  const message = `--${filter} needs pki 2.5.0, but the network runs an older version`
+  const remedy = `${UPGRADE} Until then, \`etalon meter show\` gives the ${filter} of one instrument.`
+  throw EtalonError.reported('runtime/invalid-arguments', message, remedy)
 }
 
 function sayCounts({ instruments, counts, due }: RegisterList, dueText: string | undefined): void {
@@ -71,17 +104,23 @@ function sayCounts({ instruments, counts, due }: RegisterList, dueText: string |
 
 /** Prints nothing until the list is complete, so that a failure cannot leave a file that looks whole. */
 export async function listByStatus(client: EtalonClient, options: Options, limit: number | undefined): Promise<void> {
-  const { status, due, place, pump, registrar, type, approval, after } = options
+  const { status, due, place, pump, registrar, type, holder, operator, approval, after } = options
   const selection = defined({
-    ...{ place, pump, registrar, type, approval, after },
+    ...{ place, pump, registrar, type, holder, operator, approval, after },
     statuses: status && statusesOf(status),
     dueByMs: due === undefined ? undefined : dueByMsOf(due),
     onlyDue: due !== undefined,
   })
+  await demandFilters(client, options)
   const minHeight = await client.height()
   const timeMs = Date.now()
   const list = await listRegister(client, { ...selection, timeMs, limit }, minHeight)
   const result = { timeMs, ...defined({ dueByMs: selection.dueByMs }), ...list }
-  printResult(options.json, result, options.json ? '' : rowsText(list.instruments, options.csv === true))
+  const { instruments } = list
+  const hasHolders = instruments[0] === undefined ? await listsHolders(client) : 'holder' in instruments[0]
+  const text = (): string => (options.csv ? csvText(instruments, hasHolders) : tableText(instruments))
+  printResult(options.json, result, options.json ? '' : text())
   sayCounts(list, due)
+  if (!hasHolders && (options.csv || options.json))
+    say('the holders are left out, because listing them needs pki 2.5.0')
 }

@@ -5,7 +5,7 @@ import { LISTED_MAX, printResult, readInteger, say, usage } from '../../output.t
 import { readerOf } from '../../submit/submit-call.ts'
 import { columns } from '../../table.ts'
 import { listApproval } from './list-approval.ts'
-import { FILTERS, listByStatus } from './list-register.ts'
+import { FILTERS, listByStatus, SELECTING } from './list-register.ts'
 
 /** Largest value of `--limit`: one page of the query. */
 const LIMIT_MAX = 100
@@ -17,7 +17,7 @@ const UNPROVEN = 'this answer carries no proof; `etalon meter show` reads one in
 
 /** Lists the registered instruments. */
 export const list = reading('list')
-  .description('list the registered instruments, or those with a legal status, a due date or a place')
+  .description('list the registered instruments, or those with a legal status, a due date, a place or a holder')
   .option(
     '--limit <n>',
     'maximum number of instruments; with --csv or a filter other than --serial, all are listed by default',
@@ -35,10 +35,12 @@ export const list = reading('list')
     '--due <month>',
     'only those that need a repair or a verification by the end of this month or day, such as 2027-01',
   )
-  .option('--place <reference>', 'only those at this place, or within it, as north/7 is within north')
-  .option('--pump <n>', 'only those of this pump')
-  .option('--registrar <organization>', "only those in this authority's register")
-  .option('--type <type>', 'only those of exactly this type')
+  .option(...SELECTING.place)
+  .option(...SELECTING.pump)
+  .option(...SELECTING.registrar)
+  .option(...SELECTING.type)
+  .option(...SELECTING.holder)
+  .option(...SELECTING.operator)
   .option('--csv', 'print CSV, for spreadsheets and for commands that take --list')
   .action(async (options, command) => {
     const { approval, after, csv, json } = options

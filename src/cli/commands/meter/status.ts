@@ -1,6 +1,12 @@
 import type { Command, OptionValues } from '@commander-js/extra-typings'
 import { type ApprovalStatus, approvalRows, readApproval } from '../../../apps/meters/index.ts'
-import { approvalNotice, type DatedState, isAfterProof, recentProof } from '../../../apps/records/index.ts'
+import {
+  approvalNotice,
+  type DatedState,
+  isAfterProof,
+  lastRecordedMs,
+  recentProof,
+} from '../../../apps/records/index.ts'
 import { nativeSuite } from '../../../base/crypto/native.ts'
 import { timeText } from '../../../base/time-text.ts'
 import {
@@ -23,7 +29,7 @@ import { CheckFailed, failUnless, printResult, say, wholeNumber } from '../../ou
 import { readerOf } from '../../submit/submit-call.ts'
 import { card } from '../../table.ts'
 import { listCalibrations } from '../measure/device-notices.ts'
-import { recordText, standingText } from './instrument-text.ts'
+import { expiryFields, recordText, standingText } from './instrument-text.ts'
 import { INSTRUMENT, keyNumber, NUMBER } from './options.ts'
 
 /** Commands that read an instrument's record with its proof, and evaluate it locally. */
@@ -108,10 +114,11 @@ function tell(
   const titleOf = (verdict: string): string =>
     it.undecided !== undefined ? 'NOT DECIDED' : isPast ? `${verdict} as of ${timeText(it.timeMs)}` : verdict
   const ifUnchanged = (text: string): string => (it.undecided === undefined ? text : `${text}, unless that changes`)
+  const cause = record && standing ? expiryFields(record, standing, it.timeMs, it.knownAtHeight) : []
   if (record?.registration !== undefined && standing !== undefined) {
     const usable = it.legalStatus === 'verified' || it.legalStatus === 'repaired'
     const verdict = usable ? 'may be used' : it.legalStatus === 'unknown' ? 'unknown' : 'must not be used'
-    const fields = [['status', ifUnchanged(standingText(standing))], ...asked] as const
+    const fields = [['status', ifUnchanged(standingText(standing))], ...cause, ...asked] as const
     printResult(json, { ...result, usable }, card(`${titleOf(verdict)}: ${it.instrument}`, fields))
     failUnless(usable)
     return
@@ -128,6 +135,7 @@ function tell(
     ...(legalStatus === undefined || legalStatus.status === 'unknown'
       ? []
       : ([['legal status', standingText(legalStatus) + (legalStatus.status === 'expired' ? finding : '')]] as const)),
+    ...cause,
     ...approvalRows(typeApproval),
   ])
   printResult(json, result, text)
@@ -157,13 +165,14 @@ export const show = reading('show')
     }
     const typeApproval = await readApproval(client, record.approval, { minHeight: height })
     const { calibrations, lines } = await listCalibrations(client, instrument, height)
-    // Look ahead to the last entry's block time, so that a slow clock cannot hide what was just recorded.
-    const legalStatus = legalStatusAt(record, Math.max(Date.now(), record.history.at(-1)?.timeMs ?? 0))
+    // Look ahead to the newest entry's block time, so that a slow clock cannot hide what was just recorded.
+    const timeMs = Math.max(Date.now(), lastRecordedMs(record.history))
+    const legalStatus = legalStatusAt(record, timeMs)
     const cases = casesOf(record).map(({ entries: _, ...it }) => it)
     printResult(
       options.json,
       { present: true, height, ...record, legalStatus, cases, typeApproval, calibrations },
-      [recordText(record, legalStatus, typeApproval), ...lines].join('\n'),
+      [recordText(record, legalStatus, timeMs, typeApproval), ...lines].join('\n'),
     )
     say(`at height ${height}, proven by the signatures of a quorum`)
   })
