@@ -1,4 +1,5 @@
 import { useEffect, useState } from 'preact/hooks'
+import { lapsedRepair } from '../../../src/apps/meters/browser.ts'
 import { entitlementOf, instrumentStateKey } from '../../../src/apps/records/index.ts'
 import type { InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.ts'
 import { type LegalStanding, legalStatusAt } from '../../../src/metrology/rules/pki/legal-status.ts'
@@ -31,7 +32,7 @@ interface Wording {
 
 const unknown = (cause: string): Wording => ({ kind: '', headline: t('statusUnknown'), lines: [cause] })
 
-function wordingOf(record: InstrumentRecord, standing: LegalStanding): Wording {
+function wordingOf(record: InstrumentRecord, standing: LegalStanding, timeMs: number): Wording {
   const { status, sinceMs, untilMs, dueMs } = standing
   const since = sinceMs === null ? '' : sinceText(record, sinceMs)
   const due = dueMs !== null && { day: formatLastDay(dueMs) }
@@ -50,10 +51,13 @@ function wordingOf(record: InstrumentRecord, standing: LegalStanding): Wording {
     const lines = [t('repairedOn', { since }), untilMs !== null && t('verifyBy', { day: formatLastDay(untilMs) })]
     return { kind: 'warning', headline: t('repairedHeadline'), lines }
   }
+  const repair = lapsedRepair(record, standing, timeMs)
   const lines = [
     status === 'rejected' && `${t('rejectedOn', { since })} ${due ? t('repairBy', due) : ''}`,
     status === 'seal-broken' && t('sealBrokenOn', { since }),
     status === 'expired' && t('verificationOver', { time: formatTime(untilMs ?? 0) }),
+    repair !== undefined &&
+      `${t('repairedOn', { since: sinceText(record, repair.sinceMs) })} ${t(repair.wasUsable ? 'notVerifiedInTime' : 'repairRenewsNothing')}`,
   ]
   return { kind: 'bad', headline: t('mustNotBeUsed', { reason: statusText(standing) }), lines }
 }
@@ -75,7 +79,7 @@ function judge(id: string, proven: Proven | undefined, doubt: string | undefined
   // A clock that is a little slow must not hide the block's own events.
   const timeMs = Math.max(nowMs, proven.timeMs)
   const standing = legalStatusAt(record, timeMs)
-  const wording = wordingOf(record, standing)
+  const wording = wordingOf(record, standing, timeMs)
   const withdrawal =
     approval?.status === 'withdrawn' && `${t('approval')} ${approval.approval}: ${approvalText(approval)}`
   return { ...wording, lines: [...wording.lines, signingText(record, height, timeMs, standing), withdrawal] }

@@ -1,5 +1,6 @@
 import type { ComponentChildren } from 'preact'
 import { caseNameOf, casesOf, type SuspensionCase } from '../../../src/metrology/rules/pki/cases.ts'
+import { asStated } from '../../../src/metrology/rules/pki/condition.ts'
 import type { HistoryEntry, InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.ts'
 import { isoTime } from '../csv.ts'
 import { formatDayFrom, formatLastDay, formatPpm, formatTime } from '../format.ts'
@@ -65,15 +66,21 @@ const sealsText = (seals: readonly string[] = [], replaced: readonly string[] = 
 /** Returns an event's details, other than its time. */
 function detailsOf(it: HistoryEntry, history: readonly HistoryEntry[]): string {
   const closed = new Set(it.closes?.flatMap((position) => history[position] ?? []).map(caseNameOf))
+  const stated = asStated(it)
+  const endMs = it.untilMs ?? it.dueMs
+  const isShortened = endMs !== undefined && endMs !== (stated.untilMs ?? stated.dueMs)
   const details = [
+    it.kind && t(`inspection-${it.kind}`),
     labelled(t('case'), it.case ?? [...closed].join(', ')),
     it.reserved && t('reservedSuspension'),
     it.event === 'lifted' && t('stillSuspended'),
-    it.untilMs !== undefined && t('untilTime', { time: formatLastDay(it.untilMs) }),
-    it.dueMs !== undefined && t('deadline', { day: formatLastDay(it.dueMs) }),
+    stated.untilMs !== undefined && t('untilTime', { time: formatLastDay(stated.untilMs) }),
+    stated.dueMs !== undefined && t('deadline', { day: formatLastDay(stated.dueMs) }),
+    isShortened && t('appliesUntil', { day: formatLastDay(endMs) }),
     it.errorPpm !== undefined && `${t('measuredError')} ${formatPpm(it.errorPpm)}`,
     labelled(t('certificateNumber'), it.certificate),
     labelled(t('repairer'), it.repairer),
+    it.reported && t('ownReport'),
     sealsText(it.seals, it.previousSeals),
     labelled(t('instrumentPlace'), it.place),
     labelled(t('pump'), it.pump),
@@ -138,7 +145,10 @@ export function History({ record }: { readonly record: InstrumentRecord }) {
     { title: t('reason'), cell: struck(({ reason }) => reason) },
     {
       title: t('eventDetail'),
-      cell: struck((row) => exchangeOf(row) ?? seals?.get(row.position) ?? detailsOf(row, history)),
+      cell: struck(
+        (row) =>
+          exchangeOf(row) ?? seals?.get(row.position) ?? detailsOf(row.isWithdrawn ? asStated(row) : row, history),
+      ),
     },
     {
       title: t('entryNumber'),

@@ -12,7 +12,7 @@ import { keyStatusOf, keyStatusText } from './status.tsx'
 
 export function StatusOverTime({ record, nowMs }: { readonly record: InstrumentRecord; readonly nowMs: number }) {
   const [knownAt, setKnownAt] = useState(NOW_KNOWN)
-  const heights = [...new Set(record.history.map(({ height }) => height))]
+  const heights = [...new Set(record.history.map(({ height }) => height))].sort((a, b) => a - b)
   return (
     <Card title={t('statusOverTime')} note={t('statusOverTimeNote')}>
       <p>

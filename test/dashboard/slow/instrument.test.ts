@@ -80,6 +80,23 @@ describe.skipIf(!isInstalled)("without signing in, an instrument's page", () => 
     expect([await overflowing(page), await violations(page)]).toEqual([[], []])
   })
 
+  test('shows a spot check, and why a repair has not revived an expired instrument', async () => {
+    const [instrument, repairer] = ['nmi::lapsed', 'nmi::R-lapsed']
+    await submit('enter', { instrument, type: 'scale', public: true })
+    await submit('license', { repairer, kinds: ['scale'], sinceMs: 0, untilMs: PASS.untilMs })
+    const untilMs = on('2025-01-01').sinceMs
+    await submit('inspect', { instrument, ...on('2024-01-02'), passed: true, kind: 'initial', untilMs })
+    await submit('inspect', { instrument, ...on('2024-05-02'), passed: true, kind: 'spot-check' })
+    await submit('inspect', { instrument, ...on('2025-06-02'), passed: false, kind: 'complaint' })
+    await submit('repair', { instrument, ...on('2025-06-03'), repairer, dueMs: PASS.untilMs })
+    const page = await open(instrument)
+    await says(page, 'Must not be used: verification expired')
+    await page.getByText('repaired it on Jun 3, 2025. That does not renew an expired period.').waitFor()
+    const history = await page.getByRole('region', { name: 'History' }).textContent()
+    expect(history).toMatch(/Dec 31, 2090; but only until Dec 31, 2024.*complaint.*no new period.*spot check.*initial/)
+    expect(await overflowing(page)).toEqual([])
+  })
+
   test.each([
     ['de', 'Europe/Berlin', 'Geeicht bis 31.12.2090'],
     ['pt', 'America/Sao_Paulo', 'Verificado até 31 de dez. de 2090'],
