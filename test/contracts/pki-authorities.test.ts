@@ -56,7 +56,6 @@ describe('market surveillance', () => {
       'revokeLicence',
       'setVerification',
       'suspend',
-      'withdrawEntry',
     ])
   })
 })

@@ -10,7 +10,7 @@ import { PUMP } from './pki-register-chain.ts'
 const SEEDS = Number(process.env.ETALON_SEEDS ?? 25)
 const KEY_STATUS = { removed: 'retired', suspended: 'suspended', rejected: 'seal-broken', 'seal-broken': 'seal-broken' }
 
-it.each([['2.3.0'], ['2.4.0'], ['2.3.0 2.4.0'], ['2.4.0 2.3.0 2.4.0']])(
+it.each([['2.3.0'], ['2.4.0'], ['2.3.0 2.4.0'], ['2.4.0 2.3.0 2.4.0'], ['2.5.0'], ['2.3.0 2.5.0 2.4.0 2.5.0']])(
   'the key status of every release agrees with the legal status after random calls under pki %s',
   (versions) => {
     const seen = new Set<string>()

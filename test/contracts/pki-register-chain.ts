@@ -91,9 +91,9 @@ function refused(method: string, code: string, args: object, from?: string, befo
   return [`pki.${method} pki/${code}`, produce] as const
 }
 
-function unanswered(query: string, code: string, args: object) {
+function unanswered(query: string, code: string, args: object, version?: string) {
   const produce = async (): Promise<string> => {
-    const answer = await new RegisterChain().ask(`pki.${query}`, args)
+    const answer = await new RegisterChain(version).ask(`pki.${query}`, args)
     return answer.ok ? '' : answer.code
   }
   return [`pki.${query} pki/${code}`, produce] as const
@@ -104,7 +104,7 @@ const past = { sinceMs: day(50) }
 const inspected = (chain: RegisterChain) => chain.must('inspect')
 const heldByNmi = (chain: RegisterChain) => chain.must('license', { organization: 'inmetro', sinceMs: day(1) })
 
-/** Produces each refusal that pki 2.4.0 adds. */
+/** Produces each refusal of the register. */
 export const REGISTER_CASES: Readonly<Record<string, () => string | Promise<string>>> = Object.fromEntries([
   ...[...VISITS, 'withdrawEntry'].flatMap((method) => [
     refused(method, 'unknown-instrument', { instrument: 'none' }),
@@ -120,6 +120,7 @@ export const REGISTER_CASES: Readonly<Record<string, () => string | Promise<stri
   refused('repair', 'unknown-licence', { repairer: 'watch::R-2' }),
   refused('repair', 'not-licensed', { sinceMs: day(-1) }),
   refused('repair', 'not-repairer', {}, 'maker'),
+  refused('repair', 'report-too-late', past, 'grid', (chain) => chain.switchTo('2.5.0')),
   refused('withdrawEntry', 'not-own-entry', {}, 'office', inspected),
   refused('withdrawEntry', 'already-recorded', {}, 'watch', (chain) => inspected(chain) && chain.must('withdrawEntry')),
   refused('enter', 'not-registrar', { instrument: 'watch::2' }, 'office'),
@@ -151,5 +152,6 @@ export const REGISTER_CASES: Readonly<Record<string, () => string | Promise<stri
   refused('exchange', 'unknown-key', { instrument: PUMP, successor: 'station', ...past }, 'maker'),
   ['pki.propose pki/not-registrar', () => new RegisterChain().register('watch::2', testKey('p256', 905)).code],
   unanswered('legalStatus', 'unknown-instrument', { instrument: 'none', timeMs: 0 }),
+  unanswered('report', 'bad-period', { fromMs: 1, toMs: 1 }, '2.5.0'),
   unanswered('licence', 'unknown-licence', { repairer: 'watch::R-2' }),
 ])

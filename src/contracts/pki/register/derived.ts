@@ -24,7 +24,10 @@ function topicOf({ event }: HistoryEntry): 'period' | 'seal' | undefined {
  */
 function insert(history: HistoryEntry[], entry: HistoryEntry): void {
   const ofTopic = (it: HistoryEntry): boolean => topicOf(it) === topicOf(entry)
-  const fixed = history.findLastIndex((it) => ofTopic(it) && (!it.derived || it.sinceMs <= entry.sinceMs))
+  const lastEarlier = history.findLastIndex((it) => ofTopic(it) && (!it.derived || it.sinceMs <= entry.sinceMs))
+  // A reader of an earlier height drops the newer entries first, and must still find a withdrawn one by its position.
+  const withdrawn = history.filter(({ height }) => height < entry.height).map(({ withdraws = -1 }) => withdraws)
+  const fixed = Math.max(lastEarlier, ...withdrawn)
   let moving = entry
   for (const [position, displaced] of history.entries()) {
     if (position <= fixed || !ofTopic(displaced)) continue
