@@ -1,5 +1,5 @@
 import { type DuckDBConnection, DuckDBInstance } from '@duckdb/node-api'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { SQL_TYPES } from '../../../src/apps/export/tables/cells.ts'
 import { rowsOfEvent } from '../../../src/apps/export/tables/rows.ts'
 import { TABLE_NAMES, TABLES } from '../../../src/apps/export/tables/schema.ts'
@@ -104,4 +104,15 @@ it("the query for invalid readings follows the key's status through withdrawals 
   )
   expect(listed).toEqual(expected)
   expect(rows.map(({ reason }) => reason)).toContain('the instrument had been rejected at the time of the record')
+})
+
+it("a gateway's verdict against a reading no longer decides once an entry of its meter is withdrawn", async () => {
+  const before = (await rowsAt(questions()[1], 0)).map(({ transaction_id: id }) => id)
+  await database.run("BEGIN; UPDATE readings SET legal_verdict = 'not-entitled'")
+  onTestFinished(async () => void (await database.run('ROLLBACK')))
+  const rows = (await rowsAt(questions()[1], 0)).filter(({ transaction_id: id }) => !before.includes(id))
+  const hasWithdrawal = (instrument: string): boolean => recordOf(instrument).history.some((it) => 'withdraws' in it)
+  expect(new Set(rows.map(({ instrument, invalid }) => `${hasWithdrawal(instrument)} ${invalid}`))).toEqual(
+    new Set(['true null', 'false true']),
+  )
 })

@@ -38,7 +38,7 @@ describe('etalon export --format', () => {
       measuring_attestations: 0,
       measuring_result_details: 1,
     }
-    expect(whole).toMatchObject({ exit: 0, json: { from: 1, schemaVersion: 9, rows } })
+    expect(whole).toMatchObject({ exit: 0, json: { from: 1, schemaVersion: 10, rows } })
     expect(expected.blocks.map(([height]) => height)).toEqual(
       Array.from({ length: Number(whole.json.to) }, (_, i) => i + 1),
     )

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { TABLE_NAMES, tablesAfter } from '../../../../src/apps/export/tables/schema.ts'
 import { flaggedPumps } from '../../../../src/apps/fuel/reports/figures.ts'
 import type { JudgedStation } from '../../../../src/contracts/index.ts'
+import type { RegisterRow } from '../../../../src/metrology/rules/pki/register-row.ts'
 import { inProcess, temporaryFolder } from '../../../cli/support.ts'
 import { RealNetwork } from '../../../support/real-network.ts'
 import { ODD_NAME } from '../../../support/surveyed-stations.ts'
@@ -30,6 +31,7 @@ const FIGURES = [
 let network: RealNetwork
 let parquet: Database
 let csv: Database
+let due: readonly RegisterRow[]
 /** The ranking of the contract, a number of days from now. */
 const rankings = new Map<number, readonly JudgedStation[]>()
 /** The same for the region whose stations have pumps. */
@@ -59,6 +61,7 @@ beforeAll(async () => {
     '--genesis',
     join(folder, 'genesis.json'),
   )
+  due = (await network.client(0).query('pki', 'register', { timeMs: Date.now(), onlyDue: true })).instruments
   for (const days of DAYS) {
     const args = { region: 'sp', timeMs: Date.now() + days * 86_400_000 }
     rankings.set(days, (await network.client(0).query('fuel', 'stationRanking', args)).stations)
@@ -119,10 +122,9 @@ describe('the tables exported from a network', () => {
   })
 
   it('list as overdue the instruments that the contract lists as due', async () => {
-    const { instruments } = await network.client(0, 0).query('pki', 'register', { timeMs: Date.now(), onlyDue: true })
     const rows = await parquet.query(questions()[0] ?? '')
     expect(rows.map(([instrument, , , status]) => ({ instrument, status }))).toMatchObject(
-      instruments.map(({ instrument, status }) => ({ instrument, status })),
+      due.map(({ instrument, status }) => ({ instrument, status })),
     )
   })
 
