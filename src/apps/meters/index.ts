@@ -17,27 +17,27 @@ export { CHANGES, Edition } from './lists/edition.ts'
 export { KEY_ACTIONS } from './lists/events.ts'
 export { historyRows } from './lists/history-rows.ts'
 export { LIFE_ACTIONS } from './lists/legal-life.ts'
-export { licensing } from './lists/licences.ts'
+export { licensing, NO_END_MS } from './lists/licences.ts'
 export { type RunModules, recordsNow, runList } from './lists/list-run.ts'
 export { rowsWithRecords } from './lists/prepare.ts'
 export {
-  evidenceOn,
-  lastOfPump,
   nowFor,
   type Pump,
   type PumpPlan,
   planPumps,
   recentPumpOf,
 } from './lists/pump-inspections.ts'
+export { type KeptInspection, planWithdrawal, pumpsSince } from './lists/pump-withdrawals.ts'
 export { register, registerWithoutUsers } from './lists/register.ts'
 export { locateInstruments, withPrefix } from './lists/register-ids.ts'
 export { Registry } from './lists/registry.ts'
 export { REPORT_TITLES, Report } from './lists/report.ts'
 export { type Reader, readerFor, rowsToRun, survey } from './lists/rows.ts'
+export { entryFor, type Visit } from './lists/same-visit.ts'
 export { resuming, suspending } from './lists/suspensions.ts'
-export { Tally } from './lists/tally.ts'
+export { LISTED_MAX, Tally } from './lists/tally.ts'
 export { outrankingRejection, VisitResults } from './lists/visit-results.ts'
-export { entryFor, inspecting, repairing, type Visit, type VisitOptions } from './lists/visits.ts'
+export { inspecting, repairing, type VisitOptions } from './lists/visits.ts'
 export { isOcppLog, keysInLog, type LogKeys } from './log-keys.ts'
 export { readInstrumentPublicKey, readInstrumentSigner, signDer } from './readers/instrument-key.ts'
 export { DIRECTION_NAMES } from './readers/intervals/channel.ts'
@@ -48,17 +48,12 @@ export { isoTime } from './readers/intervals/timeline.ts'
 export { openBills } from './readers/lists/bills.ts'
 export { BadRow, cellsReader } from './readers/lists/cells.ts'
 export type { TimeField } from './readers/lists/fields.ts'
+export { markOf } from './readers/lists/licence-cells.ts'
 export { type Defaults, type Fields, type ListFile, openList, requireFields } from './readers/lists/list-file.ts'
+export { OptionUse } from './readers/lists/option-use.ts'
 export { NO_PERIOD, periodOf } from './readers/lists/register-cells.ts'
-export {
-  checkColumns,
-  ENTRY_FIELDS,
-  INSPECTION_FIELDS,
-  LICENCE_FIELDS,
-  NO_FILE,
-  REPAIR_FIELDS,
-  type RegisterFile,
-} from './readers/lists/register-columns.ts'
+export { ENTRY_FIELDS, INSPECTION_FIELDS, LICENCE_FIELDS, REPAIR_FIELDS } from './readers/lists/register-columns.ts'
+export { checkColumns, NO_FILE, type RegisterFile } from './readers/lists/register-file.ts'
 export { expandedDate, startOfDay } from './readers/lists/times.ts'
 export { instantsOf, zoneNamed } from './readers/zones.ts'
 export { listRegister, parseDue, type RegisterList } from './register-list.ts'

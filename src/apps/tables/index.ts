@@ -37,7 +37,7 @@ export {
   TABLE_LINES_MAX,
   withPathInErrors,
 } from './records.ts'
-export { countsRows, isBareIdTitle, isRowNumberTitle } from './row-numbers.ts'
+export { countsRows, isBareIdTitle, isRowNumberTitle, numbersRows } from './row-numbers.ts'
 export {
   columnNamed,
   type Dropped,

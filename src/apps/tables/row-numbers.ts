@@ -16,3 +16,12 @@ export function countsRows(cells: readonly string[]): boolean {
   const [first = 0] = numbers
   return first <= 1 && numbers.every((it, i) => it === first + i)
 }
+
+/** Returns whether a column only numbers the rows. A title that could also be that of an id needs cells that count. */
+export function numbersRows(title: string, cells: readonly string[]): boolean {
+  const words = plainTitle(title).replace(/[ °]/g, '')
+  const isCertain =
+    /^(?:#|(?:row|line|zeile|linha)(?:id|number|no|nr)?|index|lfdnr|laufendenummer|objectid|fid|unnamed:0)$/
+  if (isRowNumberTitle(title) || isCertain.test(words)) return true
+  return /^(?:|id|n|no|nr|num|number|nummer|numero|item|pos|seq)$/.test(words) && countsRows(cells)
+}

@@ -14,6 +14,7 @@ export {
 } from './arguments.ts'
 export { type InstrumentQuestion, type InstrumentStatus, instrumentStatus } from './instrument-status.ts'
 export { isParty } from './instruments/callers.ts'
+export { ENTRY_LENGTH, HISTORY_MAX } from './instruments/history.ts'
 export { isGoneSince } from './instruments/instrument.ts'
 export { measuringKey, SIGNATURE_COST } from './keys/measuring-key.ts'
 export { type ApprovalRecord, type CountersRecord, instruments, type LastRecord, type RecordChain } from './records.ts'

@@ -36,8 +36,13 @@ export interface Submitter {
   readonly roles: readonly Role[]
 }
 
-/** How to handle a row: skip it because the network is `already` in that state, refuse it, or send these arguments. */
-export type Plan = 'already' | Refusal | { readonly send: object }
+/** A row that is left out on purpose, and named in the result. */
+export interface Skipped {
+  readonly skipped: string
+}
+
+/** How to handle a row: the network is `already` in that state, or the row is skipped or refused, or these arguments are sent. */
+export type Plan = 'already' | Skipped | Refusal | { readonly send: object }
 
 /** A request with its subject's full id, and the record if that is a registered instrument. */
 export interface Located<Args = object, Subject = OfInstrument> {
@@ -62,6 +67,8 @@ export interface Action<Args = object, Subject = OfInstrument> {
   readonly needs: readonly Field[]
   /** @throws BadRow */
   read(cells: Cells): Request<Args, Subject>
+  /** Set if a row says what its instrument or repairer is. Two rows that differ in any column may then be two of them. */
+  readonly definesSubject?: true
   /** The schema of what `read` returns, if it differs from the method's. */
   readonly schema?: Schema
   /** Returns the id that `read` makes of the one in a cell, if they differ. */

@@ -1,11 +1,14 @@
 import { randomUUID } from 'node:crypto'
+import { crc32 } from 'node:zlib'
 import { nativeSuite } from '../../../base/crypto/native.ts'
+import type { Row } from '../../tables/index.ts'
 import { LIST_ROWS_MAX } from '../readers/lists/list-file.ts'
-import { type AnyRequest, type Refusal, subjectOf } from './action.ts'
+import { type AnyAction, type AnyRequest, type Refusal, type Skipped, subjectOf } from './action.ts'
 
 /**
  * Finds the rows of a list that name the same instrument and key number, or the same public key. There is no way to
- * tell which of them is right, so all are refused. An exact repeat of an earlier row is harmless.
+ * tell which of them is right, so all are refused. A row that repeats an earlier one in every column but the row number
+ * is harmless.
  */
 export class Duplicates {
   readonly #subjects = new FirstLines()
@@ -17,23 +20,49 @@ export class Duplicates {
    */
   readonly #found = new Map<number, number>()
 
+  /** Maps a line to the earlier one that requests the same, although their cells differ. */
+  readonly #variants = new Map<number, number>()
+  /** The checksum of each line's cells. */
+  #checksums = new Uint32Array(1_024)
+  /** Whether a subject may have several rows. */
   readonly #isHistory: boolean
+  readonly #definesSubject: boolean
+  readonly #ignored: readonly number[]
 
-  /** @param isHistory whether a subject may have several rows, so that only exact repeats are found */
-  constructor(isHistory = false) {
-    this.#isHistory = isHistory
+  /** @param ignored the indexes of the columns in which a repeated row may differ */
+  constructor({ history, definesSubject }: Pick<AnyAction, 'history' | 'definesSubject'>, ignored: readonly number[]) {
+    this.#isHistory = history !== undefined
+    this.#definesSubject = definesSubject === true
+    this.#ignored = ignored
   }
 
-  add(line: number, request: AnyRequest): void {
-    const { args, key } = request
+  add(row: Row, request: AnyRequest): void {
+    const { line } = row
+    const { args, key, serial } = request
     const { key: number = '' } = args as { readonly key?: number }
-    if (this.#contents.of(JSON.stringify([args, key?.compressed]), line) !== line) {
-      this.#found.set(line, 0)
+    const cells = this.#ignored.length === 0 ? row.cells : row.cells.filter((_, i) => !this.#ignored.includes(i))
+    const text = cells.slice(0, cells.findLastIndex((it) => it !== '') + 1).join('\0')
+    const checksum = crc32(text)
+    const first = this.#contents.of(JSON.stringify([args, key?.compressed, serial]), line)
+    if (first !== line) {
+      if (this.#checksums[first] === checksum || this.#contents.of(text, line) !== line) this.#found.set(line, 0)
+      else if (this.#definesSubject) this.#note(line, first, 1)
+      else this.#variants.set(line, first)
       return
     }
+    this.#remember(line, checksum)
     if (this.#isHistory) return
     this.#note(line, this.#subjects.of(`${subjectOf(request)}\n${number}`, line), 1)
     if (key !== undefined) this.#note(line, this.#keys.of(`${key.curve}\n${key.compressed}`, line), -1)
+  }
+
+  #remember(line: number, checksum: number): void {
+    if (line >= this.#checksums.length) {
+      const grown = new Uint32Array(2 * line)
+      grown.set(this.#checksums)
+      this.#checksums = grown
+    }
+    this.#checksums[line] = checksum
   }
 
   /**
@@ -44,11 +73,17 @@ export class Duplicates {
     if (!this.#isHistory) this.#note(line, this.#subjects.of(`${instrument}\n`, line), 1)
   }
 
-  of(line: number): Refusal | 'repeated' | undefined {
+  of(line: number): Refusal | Skipped | 'repeated' | undefined {
     const other = this.#found.get(line)
-    if (other === undefined) return undefined
+    if (other === undefined) {
+      const first = this.#variants.get(line)
+      return first === undefined ? undefined : { skipped: `line ${first} asks for the same, although the rows differ` }
+    }
     if (other === 0) return 'repeated'
-    const what = other > 0 ? 'the same instrument with different values' : 'the same public key'
+    const what =
+      other > 0
+        ? `the same ${this.#isHistory ? 'repairer' : 'instrument'} with different values`
+        : 'the same public key'
     return { code: 'list/duplicate', reason: `line ${Math.abs(other)} has ${what}` }
   }
 

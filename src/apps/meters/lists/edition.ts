@@ -6,8 +6,10 @@ import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.t
 import { authorityOf, isAt } from '../../../metrology/rules/pki/register.ts'
 import { pumpOf } from '../../fuel/index.ts'
 import type { Cells } from '../readers/lists/cells.ts'
+import type { Setting } from '../readers/lists/option-use.ts'
 import { flagIn, idIn, idOfSerial, referenceIn } from '../readers/lists/register-cells.ts'
-import { ENTRY_FIELDS, type RegisterFile } from '../readers/lists/register-columns.ts'
+import { ENTRY_FIELDS } from '../readers/lists/register-columns.ts'
+import type { RegisterFile } from '../readers/lists/register-file.ts'
 import { type Action, conflict, type Located, type Plan, type Request, type Submitter } from './action.ts'
 import { type RunModules, runRow } from './list-run.ts'
 import { withPrefix } from './register-ids.ts'
@@ -27,6 +29,8 @@ type Change = (typeof CHANGES)[number]
 
 /** The reason for a removal by `--close-missing`. Such an instrument returns when a later edition lists it again. */
 const MISSING = 'missing from the register'
+/** The reason for a removal by the column `deleted`. Such an instrument returns when that column says no. */
+const DELETED = 'marked as deleted in the register'
 /** Joins make and model, for which the ledger has one field. */
 const MODEL = ' / '
 /**
@@ -39,6 +43,10 @@ export interface EditionOptions {
   readonly region?: string | undefined
   readonly public?: boolean | undefined
   readonly wholeRegister?: boolean | undefined
+  /** Whether a different serial number corrects the stored one. Otherwise it means another instrument. */
+  readonly correctSerials?: boolean | undefined
+  /** Whether a row brings back its instrument, however that was removed. */
+  readonly restore?: boolean | undefined
 }
 
 function entryOf({ type, serial, registration, history }: InstrumentRecord): Entry {
@@ -70,6 +78,7 @@ export class Edition implements Action<Entry> {
   readonly done = 'entered'
   readonly fields = ENTRY_FIELDS
   readonly needs = ['instrument'] as const
+  readonly definesSubject = true
   /** A later edition may lack the type. */
   readonly schema: Schema = { ...newestPki.methods.enter.args, required: ['instrument'] }
   /** The ids of the instruments that the applied rows change, by the kind of change. */
@@ -78,6 +87,8 @@ export class Edition implements Action<Entry> {
   readonly withoutPump = new Set<string>()
   /** The instruments that stay removed, although the list has them. */
   readonly stillRemoved: string[] = []
+  /** The options that a row has needed. */
+  readonly used = new Set<Setting>()
   readonly #list: RegisterFile
   readonly #registrar: string
   readonly #options: EditionOptions
@@ -99,7 +110,7 @@ export class Edition implements Action<Entry> {
   read(cells: Cells): Request<Entry> {
     const { columns, mapped } = this.#list
     const instrument = this.fullId(idIn(cells, this.#list, true))
-    // The contract allows no quotation marks, which models have for inches.
+    // Models have quotation marks for inches. This spelling suits every version of the contract.
     const text = (field: 'make' | 'model'): string | undefined => cells.freeText(field)?.replaceAll('"', '″')
     const pump = cells.text('pump')?.normalize('NFKC')
     if (pump !== undefined && pump !== '0' && pumpOf(pump) === undefined) this.withoutPump.add(instrument)
@@ -114,6 +125,7 @@ export class Edition implements Action<Entry> {
       public: columns.has('public') ? flagIn(cells, 'public') : this.#options.public,
       removed: columns.has('deleted') ? flagIn(cells, 'deleted') : undefined,
     }
+    if (values.place !== undefined) cells.uses('region')
     return { args: { instrument, ...defined(values) }, key: undefined }
   }
 
@@ -124,12 +136,27 @@ export class Edition implements Action<Entry> {
     return `${region}/${/^\d[\d.-]*\/[\d.-]+$/.test(place) ? place.replaceAll(/\D/g, '') : place}`
   }
 
+  /** A list undoes only what a list has done, because an old edition must not bring back a retired instrument. */
+  #staysRemoved(row: Entry, { removed, reason }: Entry): boolean {
+    if (!removed) return false
+    const isListed = reason === MISSING && !this.#isAboutPast(row)
+    if (isListed || (reason === DELETED && row.removed === false)) return false
+    if (this.#options.restore) this.used.add('restore')
+    return !this.#options.restore
+  }
+
+  /** A list that etalon saved has the removed instruments too, so having one says nothing new. */
+  #isAboutPast(row: Entry): boolean {
+    return this.#list.origin.past.length > 0 && row.removed === undefined
+  }
+
   /** Completes a row with the stored values for which the list has no column. An empty cell clears its value. */
   #merged(row: Entry, stored: Entry): Entry {
     const { columns } = this.#list
     const cleared = Object.fromEntries(TEXTS.filter((it) => columns.has(it)).map((it) => [it, undefined]))
-    const removed = stored.removed === true && stored.reason !== MISSING
-    const entry = { public: false, ...stored, ...cleared, removed, reason: undefined, ...row }
+    const removed = row.removed === true || this.#staysRemoved(row, stored)
+    const reason = removed && !stored.removed ? DELETED : undefined
+    const entry = { public: false, ...stored, ...cleared, ...row, removed, reason }
     const hasHalf = columns.has('make') !== columns.has('model')
     const isSameMake = hasHalf && row.make !== undefined && stored.make?.split(MODEL).includes(row.make)
     const isSamePlace = row.place !== undefined && stored.place === `${regionOf(stored.place)}/${row.place}`
@@ -153,19 +180,19 @@ export class Edition implements Action<Entry> {
     const entry = this.#merged(args, stored ?? {})
     if (entry.type === undefined)
       return { code: 'list/bad-row', reason: 'type is empty; name its column with --column type=TITLE, or use --type' }
-    const differs = (field: keyof Entry): boolean =>
-      !!stored?.[field] && !!entry[field] && stored[field] !== entry[field]
-    // Two files may use the same ids, and one instrument must not inherit the other's verification.
-    if (differs('serial') && (differs('type') || differs('place')))
-      return conflict(
-        `${instrument} is another instrument: ${stored?.type} ${stored?.serial}; give this one its own id, or correct the serial number alone first`,
-      )
+    // A device that replaces another, or has its id in another file, must not inherit its verification.
+    if (stored?.serial !== undefined && entry.serial !== undefined && stored.serial !== entry.serial) {
+      const remedy = 'give another instrument its own id, or correct the number with --correct-serials'
+      if (!this.#options.correctSerials)
+        return conflict(`${instrument} has the serial number ${stored.serial}, not ${entry.serial}; ${remedy}`)
+      this.used.add('correctSerials')
+    }
     this.#listed.add(instrument)
     for (const { type, place } of [entry, stored ?? entry]) {
       this.#types.add(type)
       this.#regions.add(regionOf(place))
     }
-    if (entry.removed && args.removed === undefined) this.stillRemoved.push(instrument)
+    if (entry.removed && args.removed !== true && !this.#isAboutPast(args)) this.stillRemoved.push(instrument)
     const changes = changesOf(stored, entry)
     this.#planned.set(args, changes)
     return changes.length === 0 ? 'already' : { send: defined(entry) }

@@ -49,11 +49,16 @@ export function event(
   read: (cells: Cells) => { readonly [K in keyof EventArgs]: EventArgs[K] | undefined },
   plan: (target: Target) => Plan,
 ): Action<EventArgs> {
+  const { found } = definition.fields
+  // The serial number confirms the instrument, unless the action is about it.
+  const confirms = !found.includes('serial')
   return {
     ...definition,
+    fields: { ...definition.fields, found: confirms ? [...found, 'serial'] : found },
     read: (cells) => ({
       args: { instrument: cells.required('instrument'), ...defined({ key: cells.keyNumber(), ...read(cells) }) },
       key: cells.key(),
+      serial: confirms ? cells.confirmingSerial() : undefined,
     }),
     plan({ args, key }, record, submitter) {
       const { instrument } = args

@@ -1,6 +1,7 @@
 import { crc32 } from 'node:zlib'
 import type { Row } from '../../tables/index.ts'
 import type { ListFile } from '../readers/lists/list-file.ts'
+import { idOfSerial } from '../readers/lists/register-cells.ts'
 import { type AnyRequest, type HistoryRules, type Refusal, subjectOf } from './action.ts'
 import type { Duplicates } from './duplicates.ts'
 import type { ReadRow } from './list-run.ts'
@@ -35,8 +36,10 @@ export async function* historyRows({ list, read, duplicates, rules }: Source, co
   for (let part = 0; part < parts; part++) {
     const subjects = new Map<string, Readable[]>()
     for await (const row of list.rows()) {
-      if (crc32(row.cells[column] ?? '') % parts !== part || duplicates.of(row.line) === 'repeated') continue
-      const request = read(row)
+      const duplicate = duplicates.of(row.line)
+      if (duplicate === 'repeated' || (parts > 1 && crc32(idOfSerial(row.cells[column] ?? '')) % parts !== part))
+        continue
+      const request = duplicate ?? read(row)
       if (!('args' in request)) {
         yield { row, read: request }
         continue

@@ -1,11 +1,12 @@
 import { hasPeriodSet } from '../../../metrology/rules/pki/condition.ts'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
 import { endorsementBy, hasPeriod, isExchanged } from '../../../metrology/rules/pki/legal-life.ts'
+import { legalStatusAt } from '../../../metrology/rules/pki/legal-status.ts'
 import { quoted } from '../../tables/index.ts'
 import { BadRow, type Cells } from '../readers/lists/cells.ts'
 import { resultOf } from '../readers/lists/register-cells.ts'
-import type { Refusal } from './action.ts'
-import { event, KEY_FIELDS, refusal } from './events.ts'
+import { conflict, type Refusal, type Skipped } from './action.ts'
+import { type EventArgs, event, KEY_FIELDS, refusal } from './events.ts'
 
 /**
  * List actions for an instrument's legal life cycle. A public key in a row confirms the instrument's identity. For
@@ -38,6 +39,27 @@ function demandPass(cells: Cells): void {
   )
 }
 
+/** Keeps a list that is run again from bringing back a period that its organization has withdrawn. */
+function whyWithdrawn({ instrument, history }: InstrumentRecord, period: EventArgs, by: string): Skipped | undefined {
+  const position = history.findLast(({ withdraws = -1 }) => {
+    const it = history[withdraws]
+    const isSame = it?.event === 'verified' && it.by === by && it.untilMs === period.untilMs
+    // A period without a start began when it was recorded.
+    return isSame && it.sinceMs === (period.sinceMs ?? it.timeMs)
+  })?.withdraws
+  return position === undefined ? undefined : { skipped: `entry ${position} of ${instrument} was withdrawn` }
+}
+
+function whyRemoved(record: InstrumentRecord, sinceMs = 0): Refusal | undefined {
+  const removal = record.history.findLast(
+    ({ event }) => event === 'removed' || event === 'retired' || event === 'revoked',
+  )
+  if (removal === undefined) return undefined
+  const nowMs = Math.max(Date.now(), removal.timeMs)
+  const isRemoved = [sinceMs || nowMs, nowMs].every((it) => legalStatusAt(record, it).status === 'removed')
+  return isRemoved ? conflict(`${record.instrument} was ${removal.event} before this period begins`) : undefined
+}
+
 /**
  * The verification period is the authority's own statement, so `since` and `until` are read from a column only if
  * `--column` maps it explicitly. This keeps a manufacturer's list from setting them through its column titles.
@@ -62,6 +84,8 @@ const setVerification = event(
     // Before pki 2.4.0, which marks it as `past`, a period that has ended overrides the others too.
     const isFinal = untilMs > Date.now() || record.history.some((it) => it.past) || hasPeriod(record, sinceMs, untilMs)
     if (isFinal && hasPeriodSet(record.history, sinceMs, untilMs, Date.now())) return 'already'
+    const obstacle = whyWithdrawn(record, args, organization) ?? whyRemoved(record, sinceMs)
+    if (obstacle !== undefined) return obstacle
     if (untilMs <= (sinceMs ?? Date.now()))
       return refusal(
         'pki/bad-period',

@@ -5,9 +5,18 @@ import { PAGE_MAX } from '../../../contracts/engine/argument-types.ts'
 import { remedyOf } from '../../../contracts/remedies.ts'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
 import type { Row } from '../../tables/index.ts'
-import { type AnyAction, type AnyRequest, type Located, type Refusal, type Submitter, subjectOf } from './action.ts'
+import {
+  type AnyAction,
+  type AnyRequest,
+  type Located,
+  type Refusal,
+  type Skipped,
+  type Submitter,
+  subjectOf,
+} from './action.ts'
 import { DryRun } from './dry-run.ts'
 import type { Registry } from './registry.ts'
+import { whyOtherInstrument } from './serials.ts'
 import { type Outcome, type Tally, UNKNOWN } from './tally.ts'
 
 /**
@@ -42,7 +51,7 @@ const CAUSES: Readonly<Record<string, string>> = {
 
 export interface ReadRow {
   readonly row: Row
-  readonly read: AnyRequest | Refusal
+  readonly read: AnyRequest | Refusal | Skipped
 }
 
 export interface RunModules {
@@ -53,6 +62,8 @@ export interface RunModules {
   readonly tally: Tally
   /** Aborted with the error that ends the run early. */
   readonly stop: AbortController
+  /** Returns why the network's version of the contract cannot take these arguments. */
+  whyTooOld?(args: object): Refusal | undefined
   /** Receives the instrument's record before a row is sent, also in a dry run. */
   beforeSend?(record: InstrumentRecord | null): Promise<void>
   /** Receives the refused rows in the order of the list. */
@@ -114,7 +125,7 @@ async function runGroup(group: readonly ReadRow[], modules: RunModules): Promise
     const found = (await located)[requests.indexOf(read)] as AnyLocated | Refusal
     if ('code' in found) return found
     const { request, record } = found
-    const outcome = await runRow(request, record, modules)
+    const outcome = whyOtherInstrument(request, record) ?? (await runRow(request, record, modules))
     if (outcome !== 'done' && outcome !== 'already') return outcome
     if (record !== null && action.staysSuspended?.(request, record, submitter)) tally.stillSuspended += 1
     applied.push(found)
@@ -129,8 +140,8 @@ async function runGroup(group: readonly ReadRow[], modules: RunModules): Promise
         stop.abort(error)
         return 'unsent' as const
       })
-      tally.count(outcome)
-      return typeof outcome === 'string' ? [] : [[it.row, outcome] as const]
+      tally.count(outcome, it.row.line)
+      return typeof outcome === 'string' || 'skipped' in outcome ? [] : [[it.row, outcome] as const]
     }),
   )
   await announce(applied, [...changed], modules).catch((error: unknown) => stop.abort(error))
@@ -160,7 +171,9 @@ export async function runRow(
 ): Promise<Outcome> {
   const { action, submitter, registry, sender, stop } = modules
   const plan = action.plan(request, record, submitter)
-  if (plan === 'already' || 'code' in plan) return plan
+  if (plan === 'already' || !('send' in plan)) return plan
+  const tooOld = modules.whyTooOld?.(plan.send)
+  if (tooOld !== undefined) return tooOld
   // The approval of an instrument without keys is only text.
   const missing = action.method === 'enter' ? undefined : await registry.missing(plan.send)
   if (missing !== undefined) return missing
@@ -184,10 +197,11 @@ export async function runRow(
   if (OF_SUBMITTER.test(code)) return 'unsent'
   const refusal = { code, reason: `${CAUSES[code] ?? ''}${refusalText(detail)}` }
   if (delivery.kind !== 'final' || !OVERTAKEN.test(code)) return refusal
-  if (code === 'pki/already-recorded' && action.history !== undefined) return 'already'
   const [now] = await registry.records([subjectOf(request)], delivery.height).catch(() => [])
   const again = now === undefined ? refusal : action.plan(request, now, submitter)
-  return again === 'already' || 'code' in again ? again : refusal
+  if (again === 'already' || !('send' in again)) return again
+  // A licence is not read again, and the contract compares all that its term grants.
+  return code === 'pki/already-recorded' && action.method === 'license' ? 'already' : refusal
 }
 
 function stopIfBarred(delivery: Delivery, stop: AbortController): void {

@@ -17,8 +17,6 @@ export interface IdScope {
   readonly registrar?: string | undefined
   /** If set, an id without a prefix means only an instrument with keys. */
   readonly withKeys?: boolean | undefined
-  /** Whether the column of ids could hold something else, because it has serial numbers or is merely titled `id`. */
-  readonly isGuessed: boolean
 }
 
 function candidatesOf(id: string, { organization, registrar, withKeys }: IdScope): readonly string[] {
@@ -36,7 +34,7 @@ export async function locateInstruments<Args>(
   const ids = [...new Set(requests.flatMap(({ args }) => candidatesOf(args.instrument, scope)))]
   const records = new Map((await registry.records(ids)).map((record, i) => [ids[i], record]))
   return requests.map((request) => {
-    const { args, serial } = request
+    const { args } = request
     const candidates = candidatesOf(args.instrument, scope)
     const [record, other] = candidates.flatMap((id) => records.get(id) ?? [])
     if (record === undefined) {
@@ -48,10 +46,6 @@ export async function locateInstruments<Args>(
     const { instrument } = record
     if (other !== undefined)
       return conflict(`both ${instrument} and ${other.instrument} are registered; write the prefix, or use --with-keys`)
-    // Where the id is only an inference, a serial number must confirm it.
-    const isInferred = scope.isGuessed || (candidates.length > 1 && record.registration === undefined)
-    if (isInferred && serial !== undefined && record.serial !== null && record.serial !== serial)
-      return conflict(`${instrument} has the serial number ${record.serial}, not ${serial}`)
     return { request: { ...request, args: { ...args, instrument } }, record }
   })
 }

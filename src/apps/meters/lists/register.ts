@@ -19,6 +19,7 @@ export const register: Action<Registration> = {
   done: 'registered',
   fields: METER_FIELDS,
   needs: ['public-key', 'type'],
+  definesSubject: true,
 
   read(cells) {
     const { meter, key } = meterOf(cells)

@@ -1,12 +1,13 @@
 import { Compile } from 'typebox/compile'
 import { explain } from '../../../contracts/engine/schema.ts'
 import { newestPki } from '../../../contracts/pki/index.ts'
-import type { Row } from '../../tables/index.ts'
+import { isBareIdTitle, type Row } from '../../tables/index.ts'
 import { BadRow, type Cells } from '../readers/lists/cells.ts'
 import type { ListFile } from '../readers/lists/list-file.ts'
 import type { AnyAction, AnyRequest, Refusal } from './action.ts'
 import { Duplicates } from './duplicates.ts'
 import type { ReadRow } from './list-run.ts'
+import { REPORT_TITLES } from './report.ts'
 import type { Tally } from './tally.ts'
 
 export type Reader = (row: Row) => AnyRequest | Refusal
@@ -28,14 +29,21 @@ export function readerFor(action: AnyAction, cellsOf: (row: Row) => Cells): Read
 }
 
 /** Counts the rows, and finds the duplicates. */
-export async function survey(list: ListFile, read: Reader, tally: Tally, action?: AnyAction): Promise<Duplicates> {
-  const duplicates = new Duplicates(action?.history !== undefined)
+export async function survey(list: ListFile, read: Reader, tally: Tally, action: AnyAction): Promise<Duplicates> {
+  const used = [...list.columns.values()]
+  // Where an instrument has several rows, an unread "ID" is that of the row.
+  const isRowId = (title: string): boolean =>
+    action.history !== undefined && !action.definesSubject && isBareIdTitle(title)
+  const ignored = list.titles.flatMap((it, i) =>
+    !used.includes(i) && (REPORT_TITLES.includes(it) || isRowId(it)) ? i : [],
+  )
+  const duplicates = new Duplicates(action, [...list.numbering, ...ignored])
   for await (const row of list.rows((dropped) => tally.drop(dropped))) {
     const request = read(row)
-    if ('args' in request) duplicates.add(row.line, request)
+    if ('args' in request) duplicates.add(row, request)
     else {
       const id = row.cells[list.columns.get('instrument') ?? 0] ?? ''
-      duplicates.addUnreadable(row.line, action?.fullId?.(id) ?? id)
+      duplicates.addUnreadable(row.line, action.fullId?.(id) ?? id)
     }
     if (duplicates.of(row.line) === 'repeated') tally.drop({ line: row.line, reason: 'repeated row' })
     else tally.rows += 1

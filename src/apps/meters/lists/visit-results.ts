@@ -3,14 +3,14 @@ import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.t
 import { type LegalStatus, legalStatusAt } from '../../../metrology/rules/pki/legal-status.ts'
 import type { Located } from './action.ts'
 import { keyOf, nowFor, type Pump, recentPumpOf } from './pump-inspections.ts'
-import { entryFor, type Visit } from './visits.ts'
+import { entryFor, type Visit } from './same-visit.ts'
 
 /** Collects what a list's inspections or repairs have led to. */
 
 /** Returns the rejection of the same day that a pass or a repair has failed to lift, if the instrument is still under it. */
 export function outrankingRejection({ history }: InstrumentRecord, mend: Fact, nowMs: number): Fact | undefined {
   const { condition, sinceMs } = conditionsOf(history)(nowMs)
-  if (mend.event === 'rejected' || condition !== 'rejected') return undefined
+  if (mend.event === 'rejected' || mend.event === 'checked' || condition !== 'rejected') return undefined
   const overlaps = (it: Fact): boolean =>
     it.sinceMs <= (mend.latestMs ?? mend.sinceMs) && mend.sinceMs <= (it.latestMs ?? it.sinceMs)
   return factsOf(history).findLast((it) => it.event === 'rejected' && it.sinceMs === sinceMs && overlaps(it))

@@ -1,94 +1,83 @@
 import { defined } from '../../../base/defined.ts'
 import { timeText } from '../../../base/time-text.ts'
-import { factsOf, isSameEvent } from '../../../metrology/rules/pki/condition.ts'
-import type { HistoryEntry, InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
+import { INSPECTION_KINDS, type InspectionKind, renews } from '../../../metrology/rules/pki/inspections.ts'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
 import { kindsAt, type LicenceRecord, termAt } from '../../../metrology/rules/pki/licences.ts'
-import { isBareIdTitle } from '../../tables/index.ts'
-import { bad, type Cells } from '../readers/lists/cells.ts'
+import { authorityOf } from '../../../metrology/rules/pki/register.ts'
+import { BadRow, bad, type Cells } from '../readers/lists/cells.ts'
+import type { Field } from '../readers/lists/fields.ts'
+import { markIn } from '../readers/lists/licence-cells.ts'
 import {
-  dayAfter,
   dayIn,
+  deadlineAfter,
   endIn,
   errorPpmIn,
+  hasSerialAsId,
   idIn,
-  isIdSerial,
   orderIn,
   type Period,
   passedIn,
-  referenceIn,
   validityIn,
 } from '../readers/lists/register-cells.ts'
-import { INSPECTION_FIELDS, NO_FILE, REPAIR_FIELDS, type RegisterFile } from '../readers/lists/register-columns.ts'
-import { type Action, conflict, type HistoryRules, type Plan, type Refusal, type Request } from './action.ts'
+import { INSPECTION_FIELDS, REPAIR_FIELDS } from '../readers/lists/register-columns.ts'
+import { NO_FILE, type RegisterFile } from '../readers/lists/register-file.ts'
+import { kindIn } from '../readers/lists/visit-kinds.ts'
+import type { Action, HistoryRules, Plan, Refusal } from './action.ts'
 import { type IdScope, locateInstruments, withPrefix } from './register-ids.ts'
 import type { Registry } from './registry.ts'
+import { type Comparison, clashOf, type Detail, settledBy, type Visit, ZONES_APART_MS } from './same-visit.ts'
 
 /** List actions for inspections and repairs, which this folder calls visits. */
 
-type Details = 'sinceMs' | 'latestMs' | 'order' | 'untilMs' | 'dueMs' | 'errorPpm' | 'certificate' | 'seals'
-/** The arguments of `pki/inspect`, or without `passed`, of `pki/repair`. */
-export type Visit = Partial<Pick<HistoryEntry, Details | 'repairer' | 'reason'>> & { readonly passed?: boolean }
-
-export interface VisitOptions extends Omit<IdScope, 'isGuessed'> {
+export interface VisitOptions extends IdScope {
   /** The time to a deadline, from the end of the visit's day, for rows that state none. */
   readonly deadlineIn?: Period | undefined
   readonly toYearEnd?: boolean | undefined
   /** The authority whose prefix a repairer's mark gets if it has none. Default: the caller. */
   readonly issuer?: string | undefined
-}
-
-const eventOf = ({ passed }: Visit): HistoryEntry['event'] =>
-  passed === undefined ? 'repaired' : passed ? 'passed' : 'rejected'
-
-/** Returns the entry that records a visit, unless it was withdrawn. */
-export const entryFor = ({ history }: InstrumentRecord, visit: Visit, by: string) =>
-  factsOf(history).find((it) => isSameEvent(it, { ...visit, event: eventOf(visit), by }))
-
-/** Starts of days that are closer than this are the same date in two time zones. */
-const ZONES_APART_MS = 20 * 3_600_000
-
-/**
- * Returns what two accounts of the same visit disagree on. Several measured errors or repairers on one day are separate
- * visits, but they cannot end in different periods.
- */
-function disagreement(a: Visit, b: Visit): string | undefined {
-  if (a.order !== b.order) return undefined
-  const apartMs = Math.abs((a.sinceMs ?? 0) - (b.sinceMs ?? 0))
-  if (apartMs > 0) return a.latestMs && b.latestMs && apartMs < ZONES_APART_MS ? 'time zone' : undefined
-  if (a.untilMs !== b.untilMs) return 'last valid day'
-  if (a.errorPpm !== b.errorPpm || a.repairer !== b.repairer) return undefined
-  const pairs = [
-    ['deadline', a.dueMs, b.dueMs],
-    ['certificate', a.certificate, b.certificate],
-    ['set of seals', a.seals?.toSorted().join(), b.seals?.toSorted().join()],
-  ] as const
-  return pairs.find(([, one, other]) => one !== undefined && other !== undefined && one !== other)?.[0]
+  /** Whether the network runs pki 2.5.0 or later, which records the kinds of inspections. */
+  readonly hasKinds?: boolean
+  /** Receives the word of each row that is recorded without a kind, because the word is not known. */
+  onUnknownKind?(word: string): void
 }
 
 const history: HistoryRules<Visit> = {
   compare: (a, b) =>
     (a.sinceMs ?? 0) - (b.sinceMs ?? 0) || (a.order ?? 0) - (b.order ?? 0) || Number(!!a.passed) - Number(!!b.passed),
   clash(a, b) {
-    const what = a.passed === b.passed ? disagreement(a, b) : undefined
+    const what = clashOf(a, b)
     return what && `the same event with another ${what}`
   },
 }
 
-function plan({ args }: Request<Visit>, record: InstrumentRecord | null, organization: string): Plan {
-  const entries = record?.history ?? []
-  const wanted = { ...args, event: eventOf(args), by: organization }
-  // This includes withdrawn entries, so that running a list again does not bring them back.
-  if (entries.some((it) => isSameEvent(it, wanted) && disagreement(it, args) === undefined)) return 'already'
-  for (const fact of args.sinceMs === undefined ? [] : factsOf(entries)) {
-    const what = fact.event === wanted.event && fact.by === organization ? disagreement(fact, args) : undefined
-    if (what !== undefined)
-      return conflict(
-        `entry ${fact.position} of ${args.instrument} has this event with another ${what}; if that is wrong, withdraw it first`,
-      )
-  }
-  if ((args.sinceMs ?? 0) > Date.now() + ZONES_APART_MS)
-    return { code: 'pki/invalid-since-in-future', reason: `the date ${timeText(args.sinceMs ?? 0)} is in the future` }
-  return { send: args }
+const DETAIL_FIELDS: Readonly<Record<Detail, Field>> = {
+  dueMs: 'deadline',
+  certificate: 'certificate',
+  seals: 'seal',
+  kind: 'kind',
+  reason: 'reason',
+}
+
+const comparisonFor = (list: RegisterFile, { organization }: VisitOptions): Comparison => ({
+  organization,
+  isList: list !== NO_FILE,
+  columns: (Object.keys(DETAIL_FIELDS) as Detail[]).filter((it) => list.columns.has(DETAIL_FIELDS[it])),
+})
+
+function plan(visit: Visit, record: InstrumentRecord | null, comparison: Comparison): Plan {
+  const settled = record === null ? undefined : settledBy(record, visit, comparison)
+  if (settled !== undefined) return settled
+  if ((visit.sinceMs ?? 0) > Date.now() + ZONES_APART_MS)
+    return { code: 'pki/invalid-since-in-future', reason: `the date ${timeText(visit.sinceMs ?? 0)} is in the future` }
+  return { send: visit }
+}
+
+function deadlineIn(cells: Cells, sinceMs: number, period: Period | undefined): number | undefined {
+  const dueMs = endIn(cells, 'deadline')
+  if (dueMs !== undefined && dueMs <= sinceMs) throw bad('deadline', cells.required('deadline'), 'is before the date')
+  if (dueMs !== undefined || period === undefined) return dueMs
+  cells.uses('deadlineIn')
+  return deadlineAfter(cells, sinceMs, period)
 }
 
 function visitAction(
@@ -97,31 +86,46 @@ function visitAction(
   options: VisitOptions,
   detailsIn: (cells: Cells, sinceMs: number) => Visit,
 ): Pick<Action<Visit>, 'read' | 'plan' | 'history'> & Required<Pick<Action<Visit>, 'locate'>> {
-  const idTitle = list.titles[list.columns.get('instrument') ?? -1] ?? ''
-  const scope = { ...options, isGuessed: isIdSerial(list.columns) || isBareIdTitle(idTitle) }
+  const comparison = comparisonFor(list, options)
+  const scope = options.registrar === undefined ? 'withKeys' : 'registrar'
   return {
     history,
     read(cells) {
       const instrument = idIn(cells, list, false)
+      if (authorityOf(instrument) === undefined) cells.uses(scope)
       // Without dates, a second run of a list could not recognize its rows.
       if (list !== NO_FILE) cells.required('date')
       const span = dayIn(cells, 'date')
       const sinceMs = span?.firstMs ?? Date.now()
       const details = detailsIn(cells, sinceMs)
-      const { deadlineIn: period } = options
-      const dueMs = details.passed
-        ? undefined
-        : (endIn(cells, 'deadline') ?? (period && dayAfter(cells, sinceMs, { ...period, days: period.days + 1 })))
-      if (dueMs !== undefined && dueMs <= sinceMs)
-        throw bad('deadline', cells.required('deadline'), 'is before the date')
+      const dueMs = details.passed ? undefined : deadlineIn(cells, sinceMs, options.deadlineIn)
       const times = { sinceMs: span?.firstMs, latestMs: span?.isDay ? span.lastMs : undefined, dueMs }
       const others = { order: orderIn(cells) || undefined, seals: cells.several('seal'), reason: cells.text('reason') }
       const args = { instrument, ...defined({ ...times, ...others }), ...details }
-      return { args, key: undefined, serial: cells.freeText('serial') }
+      // An id with gaps is a serial number, which must then be the instrument's.
+      const serial = cells.freeText('serial') ?? (hasSerialAsId(cells) ? instrument.split('::').at(-1) : undefined)
+      return { args, key: undefined, serial }
     },
-    locate: (requests) => locateInstruments(requests, scope, registry),
-    plan: (request, record) => plan(request, record, options.organization),
+    locate: (requests) => locateInstruments(requests, options, registry),
+    plan: ({ args }, record) => plan(args, record, comparison),
   }
+}
+
+/** Returns the kind to record. A pass whose kind is in doubt, or cannot be recorded, must not become a verification. */
+function kindToRecord(cells: Cells, passed: boolean, options: VisitOptions): InspectionKind | undefined {
+  const kind = kindIn(cells)
+  if (kind === undefined) {
+    if (passed && cells.has('kind'))
+      throw bad('kind', cells.required('kind'), `is not known; write one of ${INSPECTION_KINDS.join(', ')}`)
+    const field = (['kind', 'service'] as const).find((it) => cells.has(it))
+    if (field !== undefined) options.onUnknownKind?.(cells.required(field))
+  }
+  if (options.hasKinds) return kind
+  if (passed && !renews(kind))
+    throw new BadRow(
+      `a passed ${kind} needs pki 2.5.0, because the network's older version would renew the verification`,
+    )
+  return undefined
 }
 
 export const inspecting = (list: RegisterFile, registry: Registry, options: VisitOptions): Action<Visit> => ({
@@ -131,9 +135,14 @@ export const inspecting = (list: RegisterFile, registry: Registry, options: Visi
   needs: ['instrument', 'date', 'result'],
   ...visitAction(list, registry, options, (cells, sinceMs) => {
     const passed = passedIn(cells)
-    const validity = passed ? validityIn(cells, sinceMs, options.toYearEnd) : undefined
+    const kind = kindToRecord(cells, passed, options)
+    const validity = passed && renews(kind) ? validityIn(cells, sinceMs, options.toYearEnd) : 'unlimited'
+    if (validity === undefined) throw new BadRow('last-valid-day is empty; give it, or a period with --valid-for')
     const untilMs = validity === 'unlimited' ? undefined : validity
-    return { passed, ...defined({ untilMs, errorPpm: errorPpmIn(cells), certificate: cells.freeText('certificate') }) }
+    return {
+      passed,
+      ...defined({ kind, untilMs, errorPpm: errorPpmIn(cells), certificate: cells.freeText('certificate') }),
+    }
   }),
 })
 
@@ -158,23 +167,32 @@ function whyUnlicensed(
 
 export function repairing(list: RegisterFile, registry: Registry, options: VisitOptions): Action<Visit> {
   const { organization, issuer = organization } = options
-  const action = visitAction(list, registry, options, (cells) => ({
-    repairer: withPrefix(issuer, referenceIn(cells, 'repairer', true) ?? cells.required('repairer')),
-  }))
+  const action = visitAction(list, registry, options, (cells) => {
+    const mark = markIn(cells, true)
+    if (authorityOf(mark) === undefined) cells.uses('issuer')
+    return { repairer: withPrefix(issuer, mark) }
+  })
+  const comparison = comparisonFor(list, options)
+  const licences = new WeakMap<Visit, LicenceRecord | undefined>()
+  const planRepair: Action<Visit>['plan'] = ({ args }, record) => {
+    const licence = licences.get(args)
+    const planned = plan(args, record, { ...comparison, licence })
+    // A recorded repair stands, even if its licence was revoked afterwards.
+    if (planned === 'already' || !('send' in planned) || record === null) return planned
+    return whyUnlicensed(args, record, licence) ?? planned
+  }
   return {
     method: 'repair',
     done: 'recorded',
     fields: REPAIR_FIELDS,
     needs: ['instrument', 'date', 'repairer'],
     ...action,
+    plan: planRepair,
     locate: async (requests) =>
       await Promise.all(
         (await action.locate(requests)).map(async (it) => {
-          if ('code' in it || it.record === null) return it
-          const { request, record } = it
-          // A recorded repair stands, even if its licence was revoked afterwards.
-          if (plan(request, record, organization) === 'already') return it
-          return whyUnlicensed(request.args, record, await registry.licence(request.args.repairer ?? '')) ?? it
+          if ('request' in it) licences.set(it.request.args, await registry.licence(it.request.args.repairer ?? ''))
+          return it
         }),
       ),
   }

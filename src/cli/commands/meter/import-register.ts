@@ -4,7 +4,7 @@ import { say, usage } from '../../output.ts'
 import type { ListOptions } from './list-options.ts'
 import { openRegisterFile, registerSession } from './register-run.ts'
 import { type Findings, grouped, idsRow } from './shown-tally.ts'
-import { checkedReader, submitRows } from './submit-list.ts'
+import { submissionOf, submitRows } from './submit-list.ts'
 
 /** `etalon meter import --without-keys`. */
 
@@ -12,6 +12,8 @@ interface Options extends ListOptions, Partial<Readonly<Record<'type' | 'approva
   readonly public?: boolean
   readonly closeMissing?: true
   readonly wholeRegister?: true
+  readonly correctSerials?: true
+  readonly restore?: true
 }
 
 export async function importRegister(path: string, options: Options): Promise<void> {
@@ -31,8 +33,13 @@ export async function importRegister(path: string, options: Options): Promise<vo
       `no stations are listed in the region "${region}", so inspections reach no pump until \`etalon fuel import\` lists them`,
     )
   const action = new Edition(list, session.submitter.organization, options)
-  const read = checkedReader(list, action, defaults, options)
-  await submitRows(session, { list, action, read, finish: (modules) => findingsOf(action, modules, options) }, options)
+  const submission = submissionOf(list, action, defaults, options)
+  const finish = async (modules: RunModules): Promise<Findings> => {
+    for (const option of action.used) submission.use.add(option)
+    const findings = await findingsOf(action, modules, options)
+    return { ...findings, isIncomplete: findings.isIncomplete === true || action.stillRemoved.length > 0 }
+  }
+  await submitRows(session, { ...submission, finish }, options)
 }
 
 async function findingsOf(edition: Edition, modules: RunModules, options: Options): Promise<Findings> {
@@ -40,14 +47,18 @@ async function findingsOf(edition: Edition, modules: RunModules, options: Option
   const withoutPump = [...edition.withoutPump]
   const rows = [
     ...CHANGES.flatMap((it) => idsRow(it, changes[it])),
-    ...idsRow('still removed', stillRemoved, '; a column "deleted" that says no brings them back'),
+    ...idsRow(
+      'still removed',
+      stillRemoved,
+      ', although the list has them; mark them as deleted, or bring them back with --restore',
+    ),
     ...idsRow('without pump', withoutPump, ', because it is not a number from 1 to 999'),
   ]
   const json = { changes, stillRemoved, withoutPump }
-  const { done, already, rows: count } = modules.tally
+  const { complete, rows: count } = modules.tally
   const isClosing = options.closeMissing === true
   // The instrument of a refused row would look missing.
-  if (done + already < count) {
+  if (complete < count) {
     const unknown = isClosing ? [['missing', 'none removed, because rows were refused'] as const] : []
     return { json: { ...json, missing: null, closed: 0 }, rows: [...rows, ...unknown] }
   }

@@ -29,7 +29,15 @@ const WITH_KEYS = [
   ] as const),
   ...ENDORSING,
 ]
-const WITHOUT_KEYS = ['region', 'holder', 'public', 'closeMissing', 'wholeRegister'] as const
+const WITHOUT_KEYS = [
+  'region',
+  'holder',
+  'public',
+  'closeMissing',
+  'wholeRegister',
+  'correctSerials',
+  'restore',
+] as const
 
 export const flagOf = (option: string): string => `--${option.replace(/[A-Z]/g, (it) => `-${it.toLowerCase()}`)}`
 
@@ -81,7 +89,9 @@ export const importList = withListOptions(
       '--close-missing',
       'without keys: remove instruments that the file lacks, among the types and regions that it has',
     )
-    .option('--whole-register', 'without keys: the file is your whole register, so all other instruments are missing'),
+    .option('--whole-register', 'without keys: the file is your whole register, so all other instruments are missing')
+    .option('--correct-serials', 'without keys: a different serial number is a correction, and not another instrument')
+    .option('--restore', 'without keys: bring back the removed instruments that the file lists'),
 ).action(async (path, options) => {
   const isKeyless = options.withoutKeys === true
   const misplaced = (isKeyless ? WITH_KEYS : WITHOUT_KEYS).find((name) => options[name] !== undefined)

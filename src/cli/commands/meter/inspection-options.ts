@@ -4,7 +4,10 @@ import { withListOptions } from './list-options.ts'
 
 /** The options of the commands with which an authority keeps its register. */
 
-export const LAST_DAY = ['--last-valid-day <day>', 'last day of the validity, such as 2027-12-31'] as const
+export const LAST_DAY = [
+  '--last-valid-day <day>',
+  'last day of the validity, such as 2027-12-31, 12/2027 or 2027',
+] as const
 const REASON = ['--reason <text>', 'remark, visible to anyone who can read the ledger'] as const
 
 export const forVisits = (name: string) =>
@@ -16,7 +19,7 @@ export const forVisits = (name: string) =>
     .option('--deadline-in <period>', 'that deadline as a period after the date, such as 30d')
     .option('--registrar <organization>', 'authority whose register the ids without a prefix are in (default: yours)')
     .option('--with-keys', 'ids without a prefix are those of instruments with keys')
-    .option('--withdraw <entry>', "withdraw your organization's entry with this number in `meter show`, with --reason")
+    .option('--withdraw <entry>', 'withdraw the entry with this number in `meter show`, with --reason')
     .option(...REASON)
 
 export type VisitFlags = OptionsOf<ReturnType<typeof forVisits>>
@@ -29,7 +32,7 @@ export const licenceOptions = withListOptions(
   .option('--kind <type>', `instrument type that the licence covers; may be repeated (${NEEDED})`, collect)
   .option('--since <day>', 'first day, with --zone, or a time (default: now; required for a list)')
   .option(...LAST_DAY)
-  .option('--valid-for <period>', 'how long the licence is valid, such as 5y')
+  .option('--valid-for <period>', 'how long the licence is valid, such as 5y or unlimited')
   .option('--verify-within <period>', 'how long a repaired instrument may be used without a verification, such as 30d')
   .option('--member <organization>', "the repairer's organization, which may then report its repairs itself")
   .option('--revoke', 'end the licence as of --since, with --reason')

@@ -1,3 +1,4 @@
+import { INSPECTION_KINDS, renews } from '../../../metrology/rules/pki/inspections.ts'
 import { usage } from '../../output.ts'
 import { demanded, flagOf, NEEDED, targetOf } from './import.ts'
 import { forVisits, LAST_DAY, licenceOptions, type VisitFlags } from './inspection-options.ts'
@@ -27,6 +28,7 @@ export const inspect = forVisits('inspect')
   .description("record a verification or a rejection, as an authority, and its result for a listed station's pump")
   .option('--passed', 'the instrument was verified')
   .option('--failed', 'the instrument was rejected, and must not be used')
+  .option('--kind <kind>', `${INSPECTION_KINDS.join(', ')}; passing the last two renews nothing; requires pki 2.5.0`)
   .option(...LAST_DAY)
   .option('--valid-for <period>', 'how long a verification is valid, such as 2y, 18mo or unlimited')
   .option('--to-year-end', 'extend --valid-for to the end of the calendar year')
@@ -35,16 +37,22 @@ export const inspect = forVisits('inspect')
   .action(async (instrument, options) => {
     const target = visitTarget(instrument, options)
     const validity = ['lastValidDay', 'validFor', 'toYearEnd'] as const
-    refuseBeside(options, 'withdraw', ['passed', 'failed', 'error', 'certificate', ...validity])
+    refuseBeside(options, 'withdraw', ['passed', 'failed', 'kind', 'error', 'certificate', ...validity])
     refuseBeside(options, 'passed', ['failed', 'deadline', 'deadlineIn'])
     refuseBeside(options, 'failed', validity)
     refuseBeside(options, 'lastValidDay', ['validFor', 'toYearEnd'])
     refuseBeside(options, 'list', ['error', 'certificate'])
+    const kind = INSPECTION_KINDS.find((it) => it === options.kind)
+    if (kind !== options.kind)
+      throw usage(`invalid --kind "${options.kind}"`, `Use one of: ${INSPECTION_KINDS.join(', ')}.`)
+    const period = validity.find((it) => options[it] !== undefined)
+    if ('id' in target && !renews(kind) && period !== undefined)
+      throw usage(`a ${kind} does not renew the verification`, `Omit ${flagOf(period)}, or use another --kind.`)
     const result = options.passed ? 'passed' : options.failed && 'failed'
     if ('id' in target && result === undefined && options.withdraw === undefined)
       throw usage('an inspection needs one result', 'Pass either --passed or --failed.')
     const { error, certificate, lastValidDay, validFor } = options
-    const values = { result, error, certificate, 'last-valid-day': lastValidDay, 'valid-for': validFor }
+    const values = { result, kind, error, certificate, 'last-valid-day': lastValidDay, 'valid-for': validFor }
     await (await import('./visits.ts')).recordVisits('inspect', target, values, options)
   })
 

@@ -1,11 +1,12 @@
-import { LICENCE_FIELDS, licensing, NO_FILE, withPrefix } from '../../../apps/meters/index.ts'
+import { LICENCE_FIELDS, licensing, markOf, NO_END_MS, NO_FILE, withPrefix } from '../../../apps/meters/index.ts'
 import { defined } from '../../../base/defined.ts'
 import { timeText } from '../../../base/time-text.ts'
 import type { MethodResult } from '../../../client/calls/typed.ts'
 import { submitCall } from '../../submit/submit-call.ts'
 import type { LicenceFlags } from './inspection-options.ts'
 import { checkTimes, openRegisterFile, optionTime, registerSession, requestFrom, type Target } from './register-run.ts'
-import { checkedReader, submitRows } from './submit-list.ts'
+import { type Findings, idsRow } from './shown-tally.ts'
+import { submissionOf, submitRows } from './submit-list.ts'
 
 /** Carries out `etalon meter license`. */
 
@@ -22,12 +23,17 @@ export async function recordLicences(target: Target, options: LicenceFlags): Pro
   const { registry, submitter } = session
   if ('list' in target) {
     const list = await openRegisterFile(target.list, LICENCE_FIELDS, defaults, options)
-    const action = licensing(list, registry, submitter.organization)
-    return await submitRows(session, { list, action, read: checkedReader(list, action, defaults, options) }, options)
+    const revoked = new Set<string>()
+    const action = licensing(list, registry, submitter.organization, (it) => revoked.add(it))
+    const finish = async (): Promise<Findings> => ({
+      json: { stillRevoked: [...revoked] },
+      rows: idsRow('still revoked', [...revoked], '; a list does not bring back a revoked term'),
+    })
+    return await submitRows(session, { ...submissionOf(list, action, defaults, options), finish }, options)
   }
   if (options.revoke) {
     const sinceMs = optionTime('since', defaults, options)
-    const args = { repairer: withPrefix(submitter.organization, target.id), reason, ...defined({ sinceMs }) }
+    const args = { repairer: withPrefix(submitter.organization, markOf(target.id)), reason, ...defined({ sinceMs }) }
     return await submitCall('pki', 'revokeLicence', args, options, ({ result }) => {
       const { repairer, sinceMs } = result as MethodResult<'pki', 'revokeLicence'>
       return `the licence ${repairer} ends at ${timeText(sinceMs)}; recorded repairs still count`
@@ -37,6 +43,7 @@ export async function recordLicences(target: Target, options: LicenceFlags): Pro
   const { args } = requestFrom(action, { ...defaults, repairer: target.id }, options)
   await submitCall('pki', 'license', args, options, ({ result }) => {
     const { repairer, sinceMs, untilMs } = result as MethodResult<'pki', 'license'>
-    return `${repairer} is licensed for ${args.kinds.join(', ')} from ${timeText(sinceMs)} until ${timeText(untilMs)}`
+    const end = untilMs === NO_END_MS ? 'without an end' : `until ${timeText(untilMs)}`
+    return `${repairer} is licensed for ${args.kinds.join(', ')} from ${timeText(sinceMs)} ${end}`
   })
 }

@@ -41,10 +41,10 @@ export async function openRegisterFile(
   path: string,
   fields: Fields,
   defaults: Defaults,
-  options: ListOptions,
+  options: ListOptions & { readonly deadlineIn?: string },
 ): Promise<RegisterFile> {
   const list = await openList(path, fields, options.column, options)
-    .then((it) => checkColumns(it, fields, defaults))
+    .then((it) => checkColumns(it, fields, defaults, options.deadlineIn))
     .catch(inFile(path))
   for (const note of list.notes) say(note)
   return list
@@ -66,7 +66,7 @@ export function checkTimes(defaults: Defaults, options: ListOptions): Defaults {
   for (const field of ['date', 'since', 'last-valid-day', 'deadline'] as const) {
     const text = defaults[field]
     if (text === undefined) continue
-    if (/^\d{4}-\d\d-\d\d(?:T[\d:.]+)?$/.test(text) && options.zone === undefined)
+    if (/^(?:\d{4}-\d\d-\d\d(?:T[\d:.]+)?|(?:\d\d?\/)?\d{4})$/.test(text) && options.zone === undefined)
       throw usage(`--${field} ${text} has no time zone`, 'Add --zone, such as Europe/Berlin or UTC.')
     optionTime(field, defaults, options)
   }

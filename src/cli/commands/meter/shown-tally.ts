@@ -1,4 +1,4 @@
-import { Tally } from '../../../apps/meters/index.ts'
+import { LISTED_MAX, Tally } from '../../../apps/meters/index.ts'
 import { droppedFields } from '../../../apps/tables/index.ts'
 import { errorDocument } from '../../output.ts'
 import { card } from '../../table.ts'
@@ -25,6 +25,8 @@ export function idsRow(label: string, ids: readonly string[], more = ''): Findin
 
 /** A tally that can format its counts for display. */
 export class ShownTally extends Tally {
+  /** The options that no row has used. */
+  unusedOptions: readonly string[] = []
   readonly #verb: string
   readonly #isDry: boolean
 
@@ -53,7 +55,8 @@ export class ShownTally extends Tally {
     stopped: unknown,
     findings?: Findings,
   ): { readonly json: object; readonly text: string } {
-    const { rows, done, already, refused, unknown, stillSuspended } = this
+    const { rows, done, already, refused, unknown, stillSuspended, unusedOptions } = this
+    const skipped = this.skipped.toSorted((a, b) => a.line - b.line)
     const unsent = rows - this.settled
     const dropped = [...this.dropped.values()]
     const verb = this.#verb
@@ -61,6 +64,8 @@ export class ShownTally extends Tally {
       dryRun: this.#isDry,
       ...{ rows, done, already, refused, unknown, unsent },
       ...(stillSuspended === 0 ? {} : { stillSuspended }),
+      ...(skipped.length === 0 ? {} : { skipped }),
+      ...(unusedOptions.length === 0 ? {} : { unusedOptions }),
       codes: Object.fromEntries(this.codes),
       firstRefused: this.first,
       dropped,
@@ -76,6 +81,7 @@ export class ShownTally extends Tally {
       [this.#isDry ? `would be ${verb}` : verb, grouped(done)],
       ...row(already, `already ${verb}`),
       ...row(stillSuspended, 'still suspended', ' of these, because other suspensions remain; see `etalon meter show`'),
+      ...row(skipped.length, 'skipped', skipped.length > LISTED_MAX ? '; --json names all' : ''),
       ...row(refused, 'refused', ` (${codes})`),
       ...row(unknown, 'outcome unknown', '; run the command again to find out'),
       ...row(
@@ -84,7 +90,9 @@ export class ShownTally extends Tally {
         this.#isDry ? '' : '; run the command again to continue',
       ),
       ...(findings?.rows ?? []),
+      ...(unusedOptions.length === 0 ? [] : [['no row used', unusedOptions.join(', ')] as const]),
       ...droppedFields(dropped),
+      ...skipped.slice(0, LISTED_MAX).map(({ line, reason }) => [`line ${line}`, `skipped: ${reason}`] as const),
       ...this.first.map(({ line, code, reason }) => [`line ${line}`, `${code}: ${reason}`] as const),
       ...(report === undefined ? hint : [['report', report] as const]),
     ])

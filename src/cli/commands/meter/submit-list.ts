@@ -1,10 +1,11 @@
-import type { Action, AnyAction, ListMethod, Reader, RunModules } from '../../../apps/meters/index.ts'
+import type { Action, AnyAction, ListMethod, Reader, Refusal, RunModules } from '../../../apps/meters/index.ts'
 import {
   cellsReader,
   type Defaults,
   DryRun,
   historyRows,
   type ListFile,
+  OptionUse,
   openList,
   REPORT_TITLES,
   Registry,
@@ -16,6 +17,7 @@ import {
   runList,
   survey,
 } from '../../../apps/meters/index.ts'
+import { runsVersion } from '../../../apps/operations/index.ts'
 import { inFile, quoted, titleList } from '../../../apps/tables/index.ts'
 import { nativeSuite } from '../../../base/crypto/native.ts'
 import { EtalonError } from '../../../base/errors.ts'
@@ -42,14 +44,14 @@ export async function openSession(method: ListMethod, options: SubmitOptions, su
   const { organization } = submitting.submitter.identity
   const stop = new AbortController()
   const client = readerOf(options, submitting.submitter)
-  const height = await client.height()
+  const [height, hasPki25] = await Promise.all([client.height(), runsVersion(client, 'pki', '2.5.0')])
   const registry = new Registry(client, height, stop.signal)
   const { roles, signed } = newestPki.methods[method]
   const submitter = { organization, roles: await registry.demandRole(organization, roles) }
   if (signed === true && submitting.submitter.token !== undefined) {
     throw usage(`${method} needs a member's signature`, 'Use --key FILE instead of the token.')
   }
-  return { submitting, client, height, registry, submitter, stop }
+  return { submitting, client, height, registry, submitter, stop, hasPki25 }
 }
 
 /** Submits a list, and prints the result. @throws CheckFailed unless every row succeeds */
@@ -62,22 +64,24 @@ export async function submitList(
   const submitting = submittingClient(options)
   refuseExisting(options.report)
   const list = await openList(path, action.fields, options.column, options).catch(inFile(path))
-  const read = checkedReader(list, action, defaults, options)
-  await submitRows(await openSession(action.method, options, submitting), { list, action, read }, options)
+  const submission = submissionOf(list, action, defaults, options)
+  await submitRows(await openSession(action.method, options, submitting), submission, options)
 }
 
-/** Checks that a list has what an action needs, says how it is read, and returns its reader. */
-export function checkedReader(list: ListFile, action: AnyAction, defaults: Defaults, options: ListOptions): Reader {
+/** Checks that a list has what an action needs, and says how it is read. */
+export function submissionOf(list: ListFile, action: AnyAction, defaults: Defaults, options: ListOptions): Submission {
   requireFields(list, action, defaults)
-  const read = readerFor(action, cellsReader(list, defaults, options))
+  const use = new OptionUse(defaults, options)
+  const read = readerFor(action, cellsReader(list, defaults, options, use))
   sayColumns(list)
-  return read
+  return { list, action, read, use }
 }
 
 export interface Submission {
   readonly list: ListFile
   readonly action: AnyAction
   readonly read: Reader
+  readonly use: OptionUse
   /** Runs after the last row, unless the run has stopped. Its findings are added to the result. */
   finish?(modules: RunModules): Promise<Findings>
 }
@@ -88,8 +92,8 @@ export interface Submission {
  * instead of thrown.
  */
 export async function submitRows(
-  { submitting, client, height, registry, submitter, stop }: Session,
-  { list, action, read, finish }: Submission,
+  { submitting, client, height, registry, submitter, stop, hasPki25 }: Session,
+  { list, action, read, use, finish }: Submission,
   options: ListOptions,
 ): Promise<void> {
   const { path } = list
@@ -110,6 +114,7 @@ export async function submitRows(
   const unwatch = watch({ tally, stop, abandon, timeoutMs, progress, obstacle: () => sending?.obstacle })
   const modules: RunModules = {
     ...{ action: prepared ?? action, submitter, registry, sender, tally, stop },
+    ...(!hasPki25 && { whyTooOld }),
     beforeSend: listWarner(client, action.method, height),
     onRefused(rows) {
       for (const [{ line }, refusal] of rows) tally.list(line, refusal)
@@ -126,22 +131,36 @@ export async function submitRows(
   unwatch()
   sending?.close()
 
+  // A row that is refused may not get as far as an option.
+  if (!stop.signal.aborted && tally.complete > 0) tally.unusedOptions = use.unused
   const { json, text } = tally.result(path, report?.close(), stop.signal.reason, findings)
   printResult(options.json, json, text)
   if (stop.signal.aborted) sayError(stop.signal.reason)
   if (tally.unknown > 0) throw new CheckFailed(EXIT.unknown)
   const isUnfinished = finish !== undefined && (findings === undefined || findings.isIncomplete === true)
-  if (tally.done + tally.already < tally.rows || isUnfinished) throw new CheckFailed()
+  if (tally.complete < tally.rows || isUnfinished) throw new CheckFailed()
+}
+
+/** Returns why a version of `pki` before 2.5.0 would refuse a row that a later one accepts. */
+function whyTooOld(args: object): Refusal | undefined {
+  const text = Object.values(args)
+    .flat()
+    .find((it) => typeof it === 'string' && it.includes('"'))
+  if (text === undefined) return undefined
+  const reason = `the quotation marks in ${text} need pki 2.5.0, but the network runs an older version; write ' or ″ instead`
+  return { code: 'runtime/invalid-arguments', reason }
 }
 
 /** Prints which columns are used and which are ignored, because most of a registration cannot be corrected later. */
-function sayColumns({ columns, titles }: ListFile): void {
+function sayColumns({ columns, titles, origin }: ListFile): void {
   const used = [...columns].map(([field, i]) =>
     titles[i] === field ? field : `${quoted(titles[i] ?? '')} as ${field}`,
   )
   const indexes = new Set(columns.values())
   const ignored = titles.filter((title, i) => !indexes.has(i) && title !== '' && !REPORT_TITLES.includes(title))
   say(`columns: ${used.join(', ')}${ignored.length === 0 ? '' : `; ignored: ${titleList(ignored)}`}`)
+  const past = origin.past.filter((i) => !indexes.has(i)).map((i) => titles[i] ?? '')
+  if (past.length > 0) say(`etalon saved this list, so these columns describe the past: ${titleList(past)}`)
 }
 
 function senderOf(

@@ -10,7 +10,8 @@ import { conversionOf, hiddenDamage, INVISIBLE, lostValue } from './damage.ts'
 import type { Field, TimeField } from './fields.ts'
 import type { Defaults, ListFile } from './list-file.ts'
 import { readListKey } from './list-key.ts'
-import { readListSpan, type Span } from './times.ts'
+import { OptionUse, type Setting } from './option-use.ts'
+import { lastDayOf, readListSpan, type Span } from './times.ts'
 
 /** Thrown for a row that cannot be read. It has no stack trace, because a list can have a million bad rows. */
 export class BadRow {
@@ -41,7 +42,10 @@ const MAY_BE_BLANK: readonly Field[] = [
   'certificate',
   'member',
   'verify-within',
+  'status',
 ]
+/** The fields that end a validity, and may therefore state only a year or a month. */
+const LAST_DAYS: readonly Field[] = ['last-valid-day', 'until']
 /**
  * The fields whose values may be new to the network. They are checked for spreadsheet damage here, because the network
  * has nothing to compare them with and would accept a damaged value.
@@ -49,7 +53,7 @@ const MAY_BE_BLANK: readonly Field[] = [
 const NEW_NAMES: readonly string[] = ['instrument', 'serial', 'seal']
 
 const ID = 'an id has letters, digits and . _ : -, and begins with a letter or digit'
-const TEXT = 'quotes, backslashes and control characters are not allowed'
+const TEXT = 'backslashes and control characters are not allowed'
 const ORGANIZATION = 'use the id of the organization, which is in lower case'
 const rule = (schema: Schema | undefined, words: string) => ({ form: new RegExp(schema?.pattern ?? ''), words })
 /** The characters that the contract allows in each field. */
@@ -61,7 +65,7 @@ const RULES: Readonly<Partial<Record<Field, ReturnType<typeof rule>>>> = {
   approval: rule(Approval, 'an approval has letters, digits and . _ : / -'),
   seal: rule(Seals.items, 'a seal has letters, digits, spaces and . _ : / -'),
   type: rule(InstrumentType, TEXT),
-  serial: rule(Serial, TEXT),
+  serial: rule(Serial, `quotes, ${TEXT}`),
   reason: rule(Reason, TEXT),
 }
 /**
@@ -75,16 +79,21 @@ interface CellOptions {
   readonly defaults: Defaults
   readonly zone: Zone | undefined
   readonly verbatim: readonly string[]
+  readonly use: OptionUse
+  /** The highest index of a column that a field reads. */
+  readonly lastColumn: number
 }
 
 /**
  * Returns a function that wraps a row in `Cells`. The returned function throws `BadRow` for a malformed row.
+ * @param use learns which options the rows use
  * @throws EtalonError `cli/usage`
  */
 export function cellsReader(
   list: ListFile,
   defaults: Defaults,
   { zone: name, verbatim = [] }: { readonly zone?: string; readonly verbatim?: readonly string[] },
+  use = new OptionUse({}, {}),
 ): (row: Row) => Cells {
   const zone = name === undefined ? undefined : zoneNamed(name)
   if (name !== undefined && zone === undefined) {
@@ -92,7 +101,14 @@ export function cellsReader(
   }
   const other = verbatim.find((it) => !NEW_NAMES.includes(it))
   if (other !== undefined) throw usage(`invalid --verbatim "${other}"`, `Use one of: ${NEW_NAMES.join(', ')}.`)
-  return (row) => new Cells(list, row, { defaults, zone, verbatim })
+  const usedZone: Zone | undefined =
+    zone &&
+    ((ms) => {
+      use.add('zone')
+      return zone(ms)
+    })
+  const options = { defaults, zone: usedZone, verbatim, use, lastColumn: Math.max(...list.columns.values()) }
+  return (row) => new Cells(list, row, options)
 }
 
 /** The values of one row. Its methods throw `BadRow` if a value is invalid, or is required but missing. */
@@ -108,7 +124,7 @@ export class Cells {
       throw new BadRow(`the row has ${width} cells and the header ${length}; quote cells that contain the separator`)
     // A row that ends before one of the columns to be read has been truncated, so its other cells may be incomplete or
     // shifted too.
-    if (Math.max(...list.columns.values()) >= row.cells.length) {
+    if (options.lastColumn >= row.cells.length) {
       throw new BadRow(`the row is incomplete: it has ${row.cells.length} of ${length} cells`)
     }
     this.#list = list
@@ -118,6 +134,17 @@ export class Cells {
 
   get zone(): Zone | undefined {
     return this.#options.zone
+  }
+
+  /** Notes that an option has an effect on this row. */
+  uses(option: Setting): void {
+    this.#options.use.add(option)
+  }
+
+  /** Returns whether the row itself has a value for a field, as opposed to an option. */
+  has(field: Field): boolean {
+    const cell = this.#own(field)
+    return cell !== '' && !isBlank(cell)
   }
 
   text(field: Field): string | undefined {
@@ -143,12 +170,30 @@ export class Cells {
     return text
   }
 
+  /** Returns the serial number with which the row confirms its instrument. One that a spreadsheet has lost cannot. */
+  confirmingSerial(): string | undefined {
+    const cell = this.#own('serial')
+    return this.has('serial') && lostValue(cell) === undefined ? cell : undefined
+  }
+
+  #own(field: Field): string {
+    const column = this.#list.columns.get(field)
+    return column === undefined ? '' : (this.#cells[column] ?? '')
+  }
+
   #cell(field: Field): string | undefined {
-    const cell = this.#cells[this.#list.columns.get(field) ?? -1] ?? ''
+    const cell = this.#own(field)
+    if (cell === '') return this.#default(field)
     // A spreadsheet writes a small error with an exponent, and loses nothing that way.
     const lost = field === 'error' && /\dE[+-]\d+$/i.test(cell) ? undefined : lostValue(cell)
     if (lost !== undefined) throw bad(field, cell, lost)
-    return cell === '' || (MAY_BE_BLANK.includes(field) && isBlank(cell)) ? this.#options.defaults[field] : cell
+    return MAY_BE_BLANK.includes(field) && isBlank(cell) ? this.#default(field) : cell
+  }
+
+  #default(field: Field): string | undefined {
+    const value = this.#options.defaults[field]
+    if (value !== undefined) this.#options.use.add(field)
+    return value
   }
 
   #checked(field: Field, text: string): string {
@@ -165,10 +210,12 @@ export class Cells {
   }
 
   #refuseConverted(field: Field, text: string): void {
-    const why = this.#options.verbatim.includes(field)
-      ? undefined
-      : conversionOf(text, this.#list.keepsDigits.has(field))
+    const why = conversionOf(text, this.#list.keepsDigits.has(field))
     if (why === undefined) return
+    if (this.#options.verbatim.includes(field)) {
+      this.uses('verbatim')
+      return
+    }
     const option = `; only if every such value is printed that way on its instrument, use --verbatim ${field}`
     throw bad(field, text, MAY_BE_PRINTED.test(text) ? why + option : why)
   }
@@ -191,9 +238,9 @@ export class Cells {
       .map((it) => this.#checked(field, it))
   }
 
-  /** Returns the title and the text of each cell that no field reads. */
+  /** Returns the title and the text of each cell that no field reads, apart from what etalon wrote about the past. */
   unread(): readonly (readonly [string, string])[] {
-    const read = new Set(this.#list.columns.values())
+    const read = new Set([...this.#list.columns.values(), ...this.#list.origin.past])
     return this.#list.titles.flatMap((title, i) => (read.has(i) ? [] : [[title, this.#cells[i] ?? ''] as const]))
   }
 
@@ -240,7 +287,9 @@ export class Cells {
   span(field: TimeField): Span | undefined {
     const text = this.text(field)
     if (text === undefined) return undefined
-    const span = readListSpan(text, this.#options.zone, this.#list.dates.get(field))
+    if (text[4] !== '-') this.uses('dates')
+    const day = LAST_DAYS.includes(field) ? lastDayOf(text) : undefined
+    const span = readListSpan(day ?? text, this.#options.zone, this.#list.dates.get(field))
     if (isProblem(span)) throw bad(field, text, hiddenDamage(text) ?? span.problem)
     return span
   }

@@ -69,6 +69,7 @@ export const TITLES = {
   kind: [],
   member: [],
   'verify-within': [],
+  status: [],
 } as const satisfies Record<string, readonly string[]>
 
 export type Field = keyof typeof TITLES
@@ -86,7 +87,7 @@ export const TIME_FIELDS = [
 export type TimeField = (typeof TIME_FIELDS)[number]
 
 /**
- * Fallback titles for fields that match none of `TITLES`, as normalized by `looseTitle`. Most are German or Portuguese.
+ * Fallback titles for fields that match none of `TITLES`, as patterns for `fitsTitle`. Most are German or Portuguese.
  */
 export const OTHER_TITLES: Readonly<Partial<Record<Field, RegExp>>> = {
   instrument:
@@ -117,7 +118,10 @@ export const OTHER_TITLES: Readonly<Partial<Record<Field, RegExp>>> = {
 }
 
 /**
- * Further normalizes a plain title: removes spaces and key format hints such as `(pem)`, and reduces the transliterated
- * umlauts `ae`, `oe` and `ue` to their first letter.
+ * Returns whether a plain title fits a pattern. Patterns have no spaces or key format hints such as `(pem)`, and write an
+ * umlaut as its first letter. The title may have `ae`, `oe` or `ue` for it, or mean those letters, as "Issued" does.
  */
-export const looseTitle = (plain: string): string => plain.replace(/ |\((?:pem|hex|base64)\)|(?<=[ao]|(?<!e)u)e/g, '')
+export function fitsTitle(form: RegExp, plain: string): boolean {
+  const joined = (words: string): string => words.replace(/[ °]|\((?:pem|hex|base64)\)/g, '')
+  return form.test(joined(plain)) || form.test(joined(plain.replace(/(?<=[ao]|(?<!e)u)e/g, '')))
+}

@@ -6,6 +6,7 @@ import {
   type Dropped,
   isBareIdTitle,
   isRowNumberTitle,
+  numbersRows,
   type PartOptions,
   plainTitle,
   quoted,
@@ -17,7 +18,8 @@ import {
 } from '../../../tables/index.ts'
 import { hasAllDigits, INVISIBLE, isErrorCell } from './damage.ts'
 import { DateEvidence, type DateNotation, statedNotation } from './date-notation.ts'
-import { type Field, looseTitle, OTHER_TITLES, TIME_FIELDS, TITLES } from './fields.ts'
+import { type Field, fitsTitle, OTHER_TITLES, TIME_FIELDS, TITLES } from './fields.ts'
+import { type Origin, originOf } from './own-lists.ts'
 
 /** Reads a list of instruments: a table whose columns are named after the options of the single-instrument commands. */
 
@@ -43,9 +45,9 @@ export interface Fields {
   readonly named?: readonly Field[]
   /** The header row must contain at least one of these fields. Defaults to `instrument`. */
   readonly keys?: readonly Field[]
-  /** Title patterns, matched against `looseTitle`, for fields that still have no column. The first match wins. */
+  /** Title patterns, as for `fitsTitle`, for fields that still have no column. The first match wins. */
   readonly lastResort?: Readonly<Partial<Record<Field, RegExp>>>
-  /** Patterns for `looseTitle` that replace a field's usual titles, best first. */
+  /** Patterns for `fitsTitle` that replace a field's usual titles, best first. */
   readonly titles?: Readonly<Partial<Record<Field, readonly RegExp[]>>>
 }
 
@@ -59,6 +61,10 @@ export interface ListFile {
   readonly mapped: ReadonlyMap<Field, string>
   /** The fields whose long numbers have not been rounded by a spreadsheet, judging by the first rows. */
   readonly keepsDigits: ReadonlySet<Field>
+  /** Whether etalon itself saved the list, judging by the first rows. */
+  readonly origin: Origin
+  /** The indexes of the columns that only number the rows. */
+  readonly numbering: readonly number[]
   /** How each column of dates writes them. */
   readonly dates: ReadonlyMap<Field, DateNotation>
   /** Yields the rows below the header. @throws EtalonError `cli/unreadable`, `cli/bad-table` */
@@ -86,11 +92,22 @@ export async function openList(
   const isCounting = (title: string, i: number): boolean =>
     !given.has('instrument') && isBareIdTitle(title) && countsRows(body.map(({ cells }) => cells[i] ?? ''))
   const counting = titles.find(isCounting)
+  const cells = body.map((row) => row.cells.map(unmarked))
+  const origin = originOf(titles, cells)
+  const named = [...given].flatMap(([field, title]) => (title === '' ? [] : matches(titles, field, title)))
+  const isHidden = (title: string, i: number): boolean =>
+    !named.includes(i) && (isCounting(title, i) || origin.past.includes(i))
   const columns = columnsOf(
-    titles.map((it, i) => (isCounting(it, i) && ![...given.values()].includes(it) ? '' : it)),
+    titles.map((it, i) => (isHidden(it, i) ? '' : it)),
     fields,
     given,
   )
+  const isNumbering = (title: string, i: number): boolean =>
+    ![...columns.values()].includes(i) &&
+    numbersRows(
+      title,
+      cells.map((it) => it[i] ?? ''),
+    )
   if (counting !== undefined && !(fields.keys ?? ['instrument']).some((it) => columns.has(it))) {
     const remedy = `Name the column of the ids with --column instrument=TITLE, even if it is this one. Found ${titleList(titles)}.`
     throw badTable(`the column ${quoted(counting)} counts the rows, so it is not taken as the id`, remedy, header?.line)
@@ -102,6 +119,8 @@ export async function openList(
     titles,
     columns,
     mapped: given,
+    origin,
+    numbering: titles.flatMap((it, i) => (isNumbering(it, i) ? i : [])),
     keepsDigits: new Set(exact.map(([field]) => field)),
     async *rows(onDropped) {
       let count = 0
@@ -209,9 +228,10 @@ function matches(
   const among = (names: readonly string[]) => plain.flatMap((it, i) => (names.includes(it) ? [i] : []))
   if (title !== undefined) return among([plainTitle(title.replace(/^#|[:*]$/g, ''))])
   for (const [i, cell] of cells.entries()) if (isRowNumberTitle(cell)) plain[i] = ''
-  const own = titles?.[field]?.map((form) => among(plain.filter((it) => form.test(looseTitle(it)))))
+  const own = titles?.[field]?.map((form) => among(plain.filter((it) => fitsTitle(form, it))))
   if (own !== undefined) return own.find((it) => it.length > 0) ?? []
-  const others = plain.filter((it) => OTHER_TITLES[field]?.test(looseTitle(it)))
+  const other = OTHER_TITLES[field]
+  const others = plain.filter((it) => other !== undefined && fitsTitle(other, it))
   return [[plainTitle(field)], TITLES[field], others].map(among).find((it) => it.length > 0) ?? []
 }
 
@@ -234,7 +254,12 @@ function headerOf(head: readonly Row[], fields: Fields, given: ReadonlyMap<Field
   )
 }
 
-function columnsOf(titles: readonly string[], fields: Fields, given: ReadonlyMap<Field, string>): Map<Field, number> {
+/** Returns the index of each field's column. @throws EtalonError `cli/usage`, `cli/bad-table` */
+export function columnsOf(
+  titles: readonly string[],
+  fields: Fields,
+  given: ReadonlyMap<Field, string>,
+): Map<Field, number> {
   const columns = new Map<Field, number>()
   for (const field of new Set([...fields.found, ...given.keys()])) {
     const title = given.get(field)
@@ -247,7 +272,7 @@ function columnsOf(titles: readonly string[], fields: Fields, given: ReadonlyMap
     else if (title) throw usage(`the table has no column ${title}`, `Use one of: ${titleList(titles)}.`)
   }
   for (const [field, form] of Object.entries(fields.lastResort ?? {}) as [Field, RegExp][]) {
-    const index = titles.findIndex((title) => form.test(looseTitle(plainTitle(title))))
+    const index = titles.findIndex((title) => fitsTitle(form, plainTitle(title)))
     if (index >= 0 && !columns.has(field) && !given.has(field)) columns.set(field, index)
   }
   return columns

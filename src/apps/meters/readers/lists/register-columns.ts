@@ -1,12 +1,8 @@
-import { usage } from '../../../../base/errors.ts'
-import { isBareIdTitle, isBlank, isRowNumberTitle, quoted, titleList } from '../../../tables/index.ts'
-import type { Field } from './fields.ts'
-import type { Defaults, Fields, ListFile } from './list-file.ts'
-import { isReference, resultOf } from './register-cells.ts'
+import type { Fields } from './list-file.ts'
 
-/** Finds the columns of an authority's lists of instruments, inspections, repairs and licences. */
+/** The column titles of an authority's lists of instruments, inspections, repairs and licences. */
 
-const NUMBER = '(?:id|number|no|nr|nummer|code|kennung)'
+const NUMBER = '(?:id|number|no|nr|nummer|code|kennung|#)'
 const NUMERO = '(?:id|n|no|numero|codigo|cod)(?:d[aeo])?'
 const form = (words: string): RegExp => new RegExp(`^(?:${words})$`)
 /** Matches titles such as `Store ID`, `Standortnummer` or `Código do posto`. */
@@ -21,7 +17,7 @@ const TITLES = {
   ],
   serial: [
     form(
-      'serial(?:number|num|no|nr)?|s/n|(?:serien|fabrik)(?:nummer|nr)|n(?:umer)?o?(?:de)?serie(?:(?:do)?fabricante)?',
+      'serial(?:number|num|no|nr|#)?|s/n|(?:serien|fabrik)(?:nummer|nr)|n(?:umer)?o?(?:de)?serie(?:(?:do)?fabricante)?',
     ),
   ],
   type: [
@@ -29,6 +25,7 @@ const TITLES = {
     form(
       '(?:device|instrument|meter)type|(?:mess)?gerate(?:art|typ)|typ|tipo(?:d[eo])?(?:medidor|instrumento|equipamento)?',
     ),
+    /^art$/,
   ],
   make: [form('make|manufacturer|hersteller|fabrikat|fabricante|marca')],
   model: [form('modell?|modelo')],
@@ -66,6 +63,7 @@ const TITLES = {
     form(
       'valid(?:until|to|through)|expir(?:es|y|ation)(?:date)?|gultigbis|geeichtbis|validoate|(?:data(?:d[ae])?)?validade',
     ),
+    form('verifieduntil|verificadoate|validity|gultigkeit'),
   ],
   deadline: [form('deadline|(?:repair|verify)by|frist|prazo')],
   error: [
@@ -82,8 +80,29 @@ const TITLES = {
     form('repairer|licen[cs]e|instandsetzer|permissionaria'),
   ],
   kind: [form('kinds?|(?:instrument|device)?types?|(?:mess)?geratearten?|tipos?(?:de)?(?:instrumentos?)?')],
-  since: [form('since|(?:valid)?from|issued(?:on)?|gultig(?:ab|von)|seit|(?:valido)?desde')],
+  since: [
+    form('since|(?:valid)?from|gultig(?:ab|von)|seit|(?:valido)?desde'),
+    form('issued(?:on)?|issuedate|dateissued|erteiltam|(?:data(?:de)?)?emissao'),
+  ],
+  status: [
+    form(
+      '(?:licen[cs]e|permit|registration|lizenz|befugnis|zulassungs)status|(?:status|situacao)(?:d[ae])?(?:licenca|autorizacao)',
+    ),
+    form('status|situacao|zustand'),
+  ],
 } as const satisfies Fields['titles']
+
+/** In a list of inspections, `kind` is that of the visit, and not of the instrument. */
+const KIND_TITLES = [
+  form(
+    '(?:inspection|visit|test|verification)(?:kind|reason|purpose)|(?:visit|test|verification)type|(?:kind|type|purpose)of(?:inspection|visit|test|verification|service)|reasonfor(?:inspection|visit|test)|prufungsart|eichart|(?:pruf|prufungs|eich)(?:anlass|grund)|artder(?:prufung|eichung)|(?:tipo|motivo|natureza)(?:d[aeo])?(?:verificacao|inspecao|ensaio|visita)|tipodoservico',
+  ),
+  /^kind$/,
+]
+/** Titles that mean the kind of inspection only if the column's values do. */
+export const VAGUE_KIND_TITLE = form(
+  'kind|type|category|purpose|reason|art|typ|anlass|grund|tipo|motivo|servico|verificacao',
+)
 
 export const ENTRY_FIELDS: Fields = {
   found: ['instrument', 'serial', 'type', 'make', 'model', 'approval', 'place', 'pump', 'holder', 'deleted'],
@@ -98,93 +117,14 @@ const OF_VISITS = { named: ['reason'], keys: ['instrument', 'serial'], titles: T
 
 export const INSPECTION_FIELDS: Fields = {
   ...OF_VISITS,
-  found: [...VISIT, 'result', 'reinspection', 'service', 'last-valid-day', 'valid-for', 'error', 'certificate'],
+  titles: { ...TITLES, kind: KIND_TITLES },
+  found: [...VISIT, 'result', 'reinspection', 'kind', 'service', 'last-valid-day', 'valid-for', 'error', 'certificate'],
 }
 export const REPAIR_FIELDS: Fields = { ...OF_VISITS, found: [...VISIT, 'repairer'] }
 export const LICENCE_FIELDS: Fields = {
-  found: ['repairer', 'kind', 'since', 'last-valid-day', 'valid-for', 'verify-within'],
+  found: ['repairer', 'kind', 'since', 'last-valid-day', 'valid-for', 'verify-within', 'status'],
   // Naming a member lets it report repairs, which is the issuer's own decision.
   named: ['member', 'reason'],
   keys: ['repairer'],
   titles: TITLES,
-}
-
-/** Number of rows whose values decide what a column holds. */
-const SAMPLE_ROWS = 1_000
-/** The fields that say what happened and when. An option must not stand in for some of a column's cells. */
-const DECISIVE: readonly Field[] = ['date', 'since', 'result', 'last-valid-day']
-
-/** A list whose columns have been checked against their values. */
-export interface RegisterFile extends ListFile {
-  readonly notes: readonly string[]
-}
-
-/** Stands for the list of a command that takes all values from its options. */
-export const NO_FILE: RegisterFile = {
-  ...{ path: '', separator: ',', titles: [], columns: new Map(), keepsDigits: new Set(), dates: new Map() },
-  ...{ mapped: new Map(), notes: [] },
-  async *rows() {},
-}
-
-/**
- * Drops the columns whose titles promise more than their values keep: those of names and addresses.
- * @throws EtalonError `cli/usage` if the list's meaning is in doubt
- */
-export async function checkColumns(list: ListFile, fields: Fields, defaults: Defaults): Promise<RegisterFile> {
-  const sample: (readonly string[])[] = []
-  for await (const { cells } of list.rows()) if (sample.push(cells) === SAMPLE_ROWS) break
-  const valuesOf = (index = -1): string[] => sample.map((it) => it[index] ?? '').filter((it) => !isBlank(it))
-  const columns = new Map(list.columns)
-  const titleOf = (field: Field): string => list.titles[columns.get(field) ?? -1] ?? ''
-  const mapped = list.mapped
-  const notes: string[] = []
-
-  const serial = columns.get('serial')
-  if (!columns.has('instrument') && serial !== undefined) {
-    const id = list.titles.find((it) => isBareIdTitle(it) && !isRowNumberTitle(it))
-    if (id !== undefined)
-      throw usage(
-        `the column ${quoted(id)} counts the rows, so it is not taken as the id`,
-        `Name the column of the ids with --column instrument=TITLE, be it this one or ${quoted(titleOf('serial'))}.`,
-      )
-    columns.set('instrument', serial)
-    notes.push('the list has no column of ids, so the serial number is the id')
-  }
-
-  for (const field of ['place', 'holder'] as const) {
-    const values = mapped.has(field) ? [] : valuesOf(columns.get(field))
-    if (2 * values.filter((it) => !isReference(it)).length <= values.length) continue
-    const remedy = `name a column of references, such as customer numbers, with --column ${field}=TITLE`
-    notes.push(`${quoted(titleOf(field))} holds names or addresses, which are never sent; for the ${field}, ${remedy}`)
-    columns.delete(field)
-  }
-
-  const twice = DECISIVE.find((it) => columns.has(it) && defaults[it] !== undefined)
-  if (twice !== undefined)
-    throw usage(
-      `both an option and the column ${quoted(titleOf(twice))} give the ${twice}`,
-      `Omit the option, or ignore the column with --column ${twice}=`,
-    )
-  if (fields.found.includes('result') && !columns.has('result') && !mapped.has('result')) {
-    // A single letter could be anything in a column of unknown meaning.
-    const contradicts = (cell: string): boolean => cell.length > 1 && resultOf(cell) === (defaults.result === 'failed')
-    const results = list.titles.filter((_, i) => valuesOf(i).some(contradicts))
-    if (defaults.result === undefined || results.length > 0)
-      throw usage(
-        defaults.result !== undefined
-          ? `the column ${titleList(results)} has results that contradict --${defaults.result}`
-          : `${list.path} has no column result, only ${titleList(list.titles)}`,
-        'Name its column with --column result=TITLE. If all rows have one result, use --passed or --failed.',
-      )
-  }
-  // Otherwise only the rejections would be recorded, and leave every instrument that ever failed out of use.
-  const hasPass = defaults.result === 'passed' || valuesOf(columns.get('result')).some((it) => resultOf(it))
-  if (hasPass && !(['last-valid-day', 'valid-for'] as const).some((it) => columns.has(it) || defaults[it]))
-    throw usage(
-      `${list.path} does not say how long a verification is valid`,
-      'Add --valid-for, such as 1y, 18mo or unlimited, or name a column with --column last-valid-day=TITLE.',
-    )
-  const keepsDigits = new Set(list.keepsDigits)
-  if (columns.get('instrument') === serial && keepsDigits.has('serial')) keepsDigits.add('instrument')
-  return { ...list, columns, keepsDigits, notes }
 }

@@ -29,6 +29,22 @@ export function expandedDate(text: string): string | undefined {
   return iso !== undefined && readDate(iso, 'dmy') !== undefined ? iso : undefined
 }
 
+/**
+ * Converts a year or a month, such as `2029` or `12/2029`, to its last day in ISO 8601. Stickers and registers state a
+ * validity that way. Returns `undefined` for any other text.
+ */
+export function lastDayOf(text: string): string | undefined {
+  const [, year] = /^((?:19|2\d)\d\d)(?:[.,]0)?$/.exec(text) ?? []
+  if (year !== undefined) return `${year}-12-31`
+  const parts = (
+    /^(?<m>\d\d?|\p{L}{3,9})\.?(?: de | ?[-/. ] ?)(?<y>\d{4})$/u.exec(text) ?? /^(?<y>\d{4})[-/](?<m>\d\d?)$/.exec(text)
+  )?.groups
+  const first = parts && readDate(`1/${parts.m}/${parts.y}`, 'dmy')
+  if (first === undefined) return undefined
+  const day = new Date(first.ms)
+  return new Date(Date.UTC(day.getUTCFullYear(), day.getUTCMonth() + 1, 0)).toISOString().slice(0, 10)
+}
+
 /** The time that a cell stands for: a whole day in the list's time zone, or a single millisecond. */
 export interface Span {
   readonly firstMs: number
