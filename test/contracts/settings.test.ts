@@ -113,6 +113,7 @@ describe("a contract's code hash", () => {
       'fuel@1.1.0',
       'fuel@1.2.0',
       'fuel@1.3.0',
+      'fuel@1.4.0',
       'governance@2.3.0',
       'governance@2.4.0',
       'governance@2.5.0',

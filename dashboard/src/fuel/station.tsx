@@ -78,6 +78,14 @@ function lastInspectionText({ inspection, pumps = [] }: JudgedStation): string {
   )
 }
 
+const withdrawnText = ({ withdrawnInspections = [] }: StationWithResults): string =>
+  withdrawnInspections
+    .map(({ withdrawn: { at, reason }, ...it }) => {
+      const withdrawal = t('withdrawnOn', { date: formatDate(at.timeMs) })
+      return `${t('pump')} ${it.pump}: ${inspectionText(it)}. ${withdrawal}${reason && ` (${reason})`}`
+    })
+    .join(' ')
+
 /** @param timeMs the time at which the station was judged */
 export function Station({ judged: answer, timeMs }: { readonly judged: StationWithResults; readonly timeMs: number }) {
   const judged = asOf(answer, timeMs)
@@ -85,6 +93,7 @@ export function Station({ judged: answer, timeMs }: { readonly judged: StationWi
   const results = judged.results
     .toSorted((a, b) => b.evidenceMilli - a.evidenceMilli)
     .map((it) => ({ ...it, status: statusOf(it, judged, timeMs) }))
+  const withdrawn = withdrawnText(answer)
   const figures = finding && [
     [t('deviation'), `${withFuelCoverage(deviationText(finding))}, ${t(finding.product)}`] as const,
     [t('period'), periodText(finding)] as const,
@@ -101,6 +110,7 @@ export function Station({ judged: answer, timeMs }: { readonly judged: StationWi
           [t('verdict'), <StationVerdict key="verdict" of={judged} />],
           ...(figures ?? []),
           [t('lastInspection'), lastInspectionText(judged)],
+          ...(withdrawn ? [[t('withdrawnInspections'), withdrawn] as const] : []),
           ...(former ? [[t('formerOwner'), `${former.name}, ${formatDate(former.untilMs)}`] as const] : []),
           [t('judgedAt'), formatTime(timeMs)],
         ]}

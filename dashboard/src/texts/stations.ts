@@ -112,6 +112,8 @@ export const STATIONS = {
     'Vor einer Prüfung: {verdict}.',
     'Antes de uma inspeção: {verdict}.',
   ],
+  withdrawnInspections: ['Withdrawn inspections', 'Zurückgezogene Prüfungen', 'Inspeções retiradas'],
+  withdrawnOn: ['Withdrawn on {date}.', 'Zurückgezogen am {date}.', 'Retirada em {date}.'],
   morePumps: [
     '{count} more {count|pump is|pumps are} not shown.',
     '{count} weitere {count|Säule wird|Säulen werden} nicht angezeigt.',

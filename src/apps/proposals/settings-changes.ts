@@ -1,5 +1,5 @@
 import type { Json } from '../../contracts/engine/contract.ts'
-import { settings as fuel, settingsWithSurveys } from '../../contracts/fuel/model.ts'
+import { settingsFor as fuel } from '../../contracts/fuel/model.ts'
 import { type Phrase, phrase } from './phrases.ts'
 
 /**
@@ -7,8 +7,9 @@ import { type Phrase, phrase } from './phrases.ts'
  * set, a replica's word on the others would be unproven, and the contracts themselves are too large for a browser.
  */
 const DEFAULTS: readonly (readonly [contract: string, versions: readonly string[], defaults: Json])[] = [
-  ['fuel', ['1.0.0'], fuel.defaults],
-  ['fuel', ['1.1.0', '1.2.0', '1.3.0'], settingsWithSurveys.defaults],
+  ['fuel', ['1.0.0'], fuel({ takesSurveys: false, followsPortaria227: false }).defaults],
+  ['fuel', ['1.1.0', '1.2.0', '1.3.0'], fuel({ takesSurveys: true, followsPortaria227: false }).defaults],
+  ['fuel', ['1.4.0'], fuel({ takesSurveys: true, followsPortaria227: true }).defaults],
   ['governance', ['2.5.0'], { dailyBytesMax: 0 }],
   ['measuring', ['1.2.0'], { attestersMin: 1 }],
   ['measuring', ['1.3.0', '1.4.0', '1.5.0'], { attestersMin: 1, independentAttester: false }],

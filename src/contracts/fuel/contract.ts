@@ -6,18 +6,18 @@ import { inspect } from './dispensers/inspect.ts'
 import { dispenser, parameters, region, station } from './dispensers/queries.ts'
 import { openRegion, registerDispenser, registerStation, withdrawDispenser } from './dispensers/register.ts'
 import { events } from './events.ts'
+import { withdrawInspection } from './pumps/withdraw.ts'
 import { commit, declare, refuel, reveal } from './refuels/refuel.ts'
 import { registerVehicle, rotateKey, vehicle } from './refuels/vehicles.ts'
 import { refusals } from './refusals.ts'
 import * as retiredMethods from './retired/methods.ts'
 import * as retiredQueries from './retired/queries.ts'
-import { settings } from './settings.ts'
 import { inspectStation } from './stations/inspect.ts'
 import { listStations } from './stations/list.ts'
 import { listedStations, stationVerdict } from './stations/queries.ts'
 import { stationRanking } from './stations/ranking.ts'
 import { reportSurvey, survey, withdrawResults } from './surveys/report.ts'
-import { settingsWithSurveys } from './surveys/settings.ts'
+import { settingsFor } from './surveys/settings.ts'
 import type { Rules } from './versions.ts'
 
 /**
@@ -48,6 +48,7 @@ export const fuel = (rules: Rules) =>
       reportSurvey: either(rules.keepsDossiers, reportSurvey(rules), retiredMethods.reportSurvey),
       withdrawResults: either(rules.keepsDossiers, withdrawResults(rules), retiredMethods.withdrawResults),
       inspectStation: either(rules.keepsDossiers, inspectStation(rules), retiredMethods.inspectStation),
+      withdrawInspection: withdrawInspection(rules),
     },
     queries: {
       verdict,
@@ -63,5 +64,5 @@ export const fuel = (rules: Rules) =>
       listedStations,
       survey,
     },
-    settings: rules.takesSurveys ? settingsWithSurveys : settings,
+    settings: settingsFor(rules),
   }) satisfies Definition<keyof typeof refusals>

@@ -14,4 +14,5 @@ export const events = {
   'fuel/pumps-surveyed': "A fleet reported its results for a station's pumps.",
   'fuel/pumps-judged': "The verdicts on a station's pumps after its evidence changed. They replace all earlier ones.",
   'fuel/pump-inspected': 'An authority inspected one pump of a listed station.',
+  'fuel/pump-inspection-withdrawn': "An authority withdrew a pump's newest inspection.",
 }

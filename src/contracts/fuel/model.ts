@@ -8,6 +8,7 @@ export type { Readings } from './analysis/statistics/readings.ts'
 export { Id } from './arguments.ts'
 export { isAccusing, isFlagged, judgedWithPumps, judgePumps, type PumpEvidence } from './pumps/judge.ts'
 export { PUMPS_MAX } from './pumps/limits.ts'
+export { currentUndo, type UndoRecord, undoRecords, withdrawnInspections } from './pumps/records.ts'
 export {
   type AnalysisRecord,
   type DispenserFinding,
@@ -32,7 +33,6 @@ export {
 } from './records.ts'
 export { type Counting, readingsOf } from './refuels/reading.ts'
 export { isCommitSigned, judgeDeclaration } from './refuels/tasks.ts'
-export { settings } from './settings.ts'
 export { LISTED_STATIONS_MAX, LISTING_LENGTHS_MAX } from './stations/arguments.ts'
 export { failedUntilMs, figuresOf, judgeStation, periodOf, unexpired } from './stations/judge.ts'
 export {
@@ -61,6 +61,7 @@ export {
   type SurveyResult,
   stationEvidence,
   surveys,
+  type WithdrawnInspection,
 } from './stations/records.ts'
 export { REPORTED_RESULTS_MAX, RESULT_PPM_MAX, RESULT_VEHICLES_MIN } from './surveys/arguments.ts'
 export {
@@ -73,5 +74,5 @@ export {
 } from './surveys/months.ts'
 export { evidenceOf, evidenceWithRecent, lnMilli, URGENCY } from './surveys/odds.ts'
 export { digestAfter } from './surveys/receive.ts'
-export { SURVEY_RULES, type SurveyRules, settingsWithSurveys } from './surveys/settings.ts'
+export { SURVEY_RULES, type SurveyRules, settingsFor } from './surveys/settings.ts'
 export { blindPpm, sinceMsOf, standingBeside, standingOf } from './surveys/standing.ts'

@@ -159,4 +159,17 @@ export const refusals = {
     title: 'A result names the same pump twice',
     remedy: 'Report each pump once per station and product.',
   },
+  'fuel/not-newest-inspection': {
+    title: "The pump's newest inspection was not recorded at this height, or covered the whole station",
+    remedy:
+      'Check the height with `etalon fuel verdict`. Withdraw later inspections first. That of a whole station cannot be withdrawn.',
+  },
+  'fuel/foreign-inspection': {
+    title: 'Another organization recorded the inspection',
+    remedy: 'Ask the organization named in the detail to withdraw it.',
+  },
+  'fuel/final-inspection': {
+    title: 'The ledger has not kept what the pump would have without this inspection, for example before fuel 1.4.0',
+    remedy: 'Record the right result with `etalon fuel inspect`. The earlier evidence stays set aside.',
+  },
 } as const satisfies Refusals

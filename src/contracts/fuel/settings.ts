@@ -1,6 +1,7 @@
 import { DAY_MS } from '../../base/units.ts'
 import type { ContractSettings } from '../engine/contract.ts'
 import { object, type Static, Type } from '../engine/type.ts'
+import type { Rules } from './versions.ts'
 
 /**
  * Maximum number of countries for which the settings list maximum permissible errors.
@@ -81,15 +82,20 @@ const schema = object(settingProperties)
 
 export type Settings = Static<typeof schema>
 
+/** Returns the default limits of each country. */
+export const defaultCountries = (rules: Pick<Rules, 'followsPortaria227'>): Settings['countries'] => [
+  // Brazil: 100 mL either way on the 20 L test measure, by Portaria Inmetro 227 of 26 May 2022. From 2019 until that
+  // took effect, a pump could be only 60 mL short.
+  { country: 'br', overMpePpm: 5_000, shortMpePpm: rules.followsPortaria227 ? 5_000 : 3_000 },
+  // Directive 2014/32/EU, annex MI-005, accuracy class 0.5 of the complete system
+  { country: 'eu', overMpePpm: 5_000, shortMpePpm: 5_000 },
+]
+
+/** The settings of the first version. `settingsFor` derives those of the others. */
 export const settings = {
   schema,
   defaults: {
-    countries: [
-      // Brazil, Inmetro: +100 mL and -60 mL on the 20 L test measure
-      { country: 'br', overMpePpm: 5_000, shortMpePpm: 3_000 },
-      // Directive 2014/32/EU, annex MI-005, accuracy class 0.5 of the complete system
-      { country: 'eu', overMpePpm: 5_000, shortMpePpm: 5_000 },
-    ],
+    countries: defaultCountries({ followsPortaria227: false }),
     windowMs: 7 * DAY_MS,
     votesPerVehicle: 3,
     organizationSharePpm: 400_000,

@@ -27,6 +27,16 @@ export const VERSIONS = [
     },
     arguments: { inspectStation: ['pump'] },
   },
+  {
+    version: '1.4.0',
+    rules: {
+      /** Each change to a station also keeps what its pumps would have without their newest inspections. */
+      withdrawsInspections: true,
+      /** By default, a pump in Brazil may deliver 0.5 % too little, instead of 0.3 %. */
+      followsPortaria227: true,
+    },
+    methods: ['withdrawInspection'],
+  },
 ] as const satisfies readonly VersionRow[]
 
 export type Rules = RulesOf<typeof VERSIONS>

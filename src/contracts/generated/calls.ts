@@ -29,6 +29,7 @@ import type {
   StationAnswer,
   StationListing,
   StationRegister,
+  StationVerdict,
   SurveyRecord,
 } from '../fuel/stations/records.ts'
 import type { Deployment } from '../governance/code/records.ts'
@@ -249,6 +250,19 @@ export interface FuelMethods {
   }): {
     readonly station: string
     readonly earlierVerdict: 'inconclusive' | 'lead' | 'suspect' | null
+  }
+
+  /** Withdraws a pump's newest inspection, which the caller's organization recorded at `height`. The pump is judged as if it had never been recorded, and it stays visible. */
+  withdrawInspection(args: {
+    readonly station: string
+    readonly pump: string
+    readonly height: number
+    readonly reason: string
+  }): {
+    readonly station: string
+    readonly pump: string
+    readonly verdict: StationVerdict
+    readonly failedInspection: boolean
   }
 }
 

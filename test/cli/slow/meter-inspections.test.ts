@@ -178,7 +178,7 @@ describe("a station's pump", () => {
     expect(await inFuel()).toEqual({ 1: true })
   })
 
-  it('is completed by a second run, and keeps its record when the entry is withdrawn', async () => {
+  it('is completed by a second run, and loses its record when the entry is withdrawn', async () => {
     const sinceMs = ms(daysAgo(2))
     const half = { instrument: 'utility::p3a', passed: false, sinceMs, latestMs: sinceMs + 86_399_999 }
     await network().client(0, 3).submit('pki', 'inspect', half)
@@ -190,8 +190,8 @@ describe("a station's pump", () => {
     expect(await inspect(path)).toMatchObject({ pumps: [{ outcome: 'already' }] })
     expect(await height()).toBe(before)
     const { stdout } = await meter('inspect', 'p3a', '--withdraw', '1', '--reason', 'wrong pump')
-    expect(stdout).toContain('pump 3 of north/7 stays recorded as failed')
-    expect(await inFuel()).toEqual({ 1: true, 3: false })
+    expect(stdout).toContain('pump 3 of north/7 is judged as if')
+    expect(await inFuel()).toEqual({ 1: true })
   })
 
   it('is left to market surveillance by a notified body', async () => {

@@ -1,9 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../../src/base/crypto/native.ts'
 import { evidenceOf, lnMilli } from '../../../src/contracts/fuel/surveys/odds.ts'
-import { codeHashOf, judgePumps } from '../../../src/contracts/index.ts'
+import { judgePumps } from '../../../src/contracts/index.ts'
 import { accusing, eventsOf, forecourt, invented, PumpChain } from './pump-chain.ts'
-import { at, fuelOf, pump, result } from './survey-chain.ts'
+import { at, pump, result } from './survey-chain.ts'
 
 /** What fuel 1.3.0 adds. It is July 2026, and reports cover January to June unless they say otherwise. */
 
@@ -178,10 +177,7 @@ it('fuel 1.2.0 refuses pumps, and a switch keeps its evidence', async () => {
   expect(() => chain.pumps('bus', forecourt(-10))).toThrow('runtime/invalid-arguments')
   chain.report('bus', [result('a', -10)])
   const before = await chain.verdict('a')
-  const from = chain.height + 5_000
-  const code = codeHashOf(fuelOf('1.3.0'), nativeSuite)
-  chain.decide({ kind: 'contract', contract: 'fuel', version: '1.3.0', code, from })
-  chain.height = from
+  chain.switchTo('1.3.0')
   chain.list(['a'])
   expect(await chain.verdict('a')).toEqual({ ...before, pumps: [], pumpResults: [] })
 })

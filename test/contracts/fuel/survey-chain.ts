@@ -1,7 +1,9 @@
+import { nativeSuite } from '../../../src/base/crypto/native.ts'
 import { FUEL_VERSIONS } from '../../../src/contracts/fuel/index.ts'
 import {
   BUILT_IN_CONTRACTS,
   type Contract,
+  codeHashOf,
   foundingVersions,
   type JudgedStation,
 } from '../../../src/contracts/index.ts'
@@ -99,6 +101,12 @@ export class SurveyChain extends Chain {
     const votes = ['inmetro', 'ptb'].map((from) => this.send('governance.vote', { from, args: vote }))
     if (votes.at(-1)?.value.status !== 'approved') throw new Error(`${proposed.code} ${proposed.receipt.detail}`)
     this.#proposals += 1
+  }
+
+  switchTo(version: string): void {
+    const from = this.height + 5_000
+    this.decide({ kind: 'contract', contract: 'fuel', version, code: codeHashOf(fuelOf(version), nativeSuite), from })
+    this.height = from
   }
 
   async read<T>(query: string, args: object): Promise<T> {

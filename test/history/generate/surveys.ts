@@ -52,6 +52,9 @@ export const spansYears = ({ versions }: Driver): boolean => !['1.0.0', '1.1.0']
 /** Returns whether the network started with fuel 1.3.0 or later, which knows pumps. */
 export const hasPumps = (driver: Driver): boolean => spansYears(driver) && driver.versions.fuel !== '1.2.0'
 
+/** Returns whether the network started with fuel 1.4.0 or later, which withdraws a pump's inspection. */
+export const withdrawsInspections = (driver: Driver): boolean => hasPumps(driver) && driver.versions.fuel !== '1.3.0'
+
 /** Returns a pump's result by levels, with an uncertainty of 1 %. */
 export function pump(number: number, deviationPpm: number, more: object = {}) {
   const { station: _, product: __, ...figures } = result('', deviationPpm)
@@ -155,8 +158,18 @@ const inspectStation: Drafter = (world) => ({
     passed: world.chance(0.5),
     note: world.maybe(0.5, world.text()),
     ...someDate(world),
+    ...(withdrawsInspections(world.driver) && { pump: world.maybe(0.8, `${world.between(1, 3)}`) }),
   },
 })
+
+const withdrawInspection: Drafter = (world) => {
+  const evidence = world.some<records.StationEvidence>('fuel/station-evidence', (it) => 'pumpInspections' in it)
+  if (evidence?.pumpInspections === undefined) return undefined
+  const { organization, pump, at } = world.pick(evidence.pumpInspections)
+  const station = world.mostly(evidence.listing.station, someStation(world))
+  const args = { station, pump, height: world.mostly(at.height, at.height - 1), reason: world.text() }
+  return { from: world.mostly(organization, undefined), args }
+}
 
 const rankingOf = (world: World, region: string) => ({
   region,
@@ -171,6 +184,7 @@ export const SURVEYS: Repertoire = {
     reportSurvey: [6, reportSurvey],
     withdrawResults: [1, withdrawResults],
     inspectStation: [1, inspectStation],
+    withdrawInspection: [1, withdrawInspection],
   },
   queries: {
     stationRanking: (world) => rankingOf(world, someRegion(world)),

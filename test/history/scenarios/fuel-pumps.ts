@@ -1,6 +1,6 @@
 import type { Call, Driver } from '../driver.ts'
 import { call, DAY_MS } from '../generate/network.ts'
-import { hasPumps, monthStart, PRODUCTS, period, pump, report, result } from '../generate/surveys.ts'
+import { hasPumps, monthStart, PRODUCTS, period, pump, report, result, withdrawsInspections } from '../generate/surveys.ts'
 import { inspection, withdrawal } from './fuel-verdicts.ts'
 
 /** What fuel has from version 1.3.0 on. Each part expects the station sp/a without evidence. */
@@ -55,4 +55,24 @@ async function fullStation(driver: Driver): Promise<void> {
   await look(driver)
 }
 
-export const pumpParts = (driver: Driver) => (hasPumps(driver) ? [odds, refusals, pastAccusations, fullStation] : [])
+async function withdrawnInspections(driver: Driver): Promise<void> {
+  const undo = (height: number, from = 'watch', station = 'sp/a'): Call =>
+    call('fuel.withdrawInspection', from, { station, pump: '1', height, reason: 'another pump' })
+  const heights: number[] = []
+  await driver.must(...accusation(driver))
+  for (let i = 0; i < 5; i++) {
+    await driver.must(inspection('sp/a', { pump: '1', passed: i % 2 === 0 }))
+    heights.unshift(driver.height)
+  }
+  await driver.must(...accusation(driver, 4, -90_000))
+  await driver.tryEach([undo(0), undo(heights[0] as number, 'rival'), undo(0, 'watch', 'sp/nothing')])
+  for (const height of heights) {
+    await driver.block([undo(height)])
+    await look(driver)
+  }
+}
+
+export const pumpParts = (driver: Driver) => [
+  ...(hasPumps(driver) ? [odds, refusals, pastAccusations, fullStation] : []),
+  ...(withdrawsInspections(driver) ? [withdrawnInspections] : []),
+]

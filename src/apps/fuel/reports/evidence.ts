@@ -7,6 +7,7 @@ import type {
   PumpResult,
   StationEvidence,
   SurveyResult,
+  WithdrawnInspection,
 } from '../../../contracts/fuel/model.ts'
 import { judgedWithPumps } from '../../../contracts/fuel/model.ts'
 import type { TimeMs } from '../../../protocol/types/index.ts'
@@ -18,6 +19,8 @@ export type StationWithResults = JudgedStation & {
   readonly results: readonly SurveyResult[]
   /** The results for the station's `pumps`. Since fuel 1.3.0. */
   readonly pumpResults?: readonly PumpResult[]
+  /** Only in the answer to a query, because they are not part of the evidence. Since fuel 1.4.0. */
+  readonly withdrawnInspections?: readonly WithdrawnInspection[]
 }
 
 /** The verdict contained in a state proof of the `fuel` contract, as of the time of its block. */

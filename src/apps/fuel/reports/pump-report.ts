@@ -71,13 +71,20 @@ export function pumpRows({ pumps = [], morePumps }: JudgedStation): readonly Row
   const rows = pumps.flatMap((it): Row[] => {
     const { pump, inspection } = it
     const notes = [...notesOnPump({ ...it, inspection: null })]
-    if (inspection !== null) notes.push(inspectionText(inspection))
+    if (inspection !== null) notes.push(inspectionText(inspection), `recorded at height ${inspection.at.height}`)
     if (inspection?.note) notes.push(`its note: ${inspection.note}`)
     return notes.map((note, i) => [i === 0 ? `pump ${pump}` : '', note])
   })
   if (morePumps === undefined) return rows
   return [...rows, ['not shown', `${counted(morePumps, 'more pump')}, which the evidence file lists`]]
 }
+
+/** Returns the summary's rows on inspections that no longer count. */
+export const withdrawnRows = ({ withdrawnInspections = [] }: StationWithResults): readonly Row[] =>
+  withdrawnInspections.map(({ withdrawn: { at, reason }, ...it }, i) => [
+    i === 0 ? 'withdrawn' : '',
+    `pump ${it.pump} ${inspectionText(it)}; withdrawn on ${dayText(at.timeMs)}${reason && `: ${reason}`}`,
+  ])
 
 /** Returns a table of all pumps, and one of the results for each flagged pump. */
 export function pumpTables(judged: StationWithResults, timeMs: number): readonly ReportTable[] {

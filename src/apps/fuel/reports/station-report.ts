@@ -18,7 +18,7 @@ import {
   RESULT_TITLES,
   resultCells,
 } from './phrases.ts'
-import { PUMPS_NOT_PROVEN, pumpRows, pumpSentences, pumpTables } from './pump-report.ts'
+import { PUMPS_NOT_PROVEN, pumpRows, pumpSentences, pumpTables, withdrawnRows } from './pump-report.ts'
 import { dayText, type FuelReport, oddsText, type Row } from './report.ts'
 
 /** Puts the verdict on a listed station into words. */
@@ -94,7 +94,7 @@ export function stationReport(answer: StationWithResults, timeMs: number): FuelR
   if (inspection?.note) summary.push(['its note', inspection.note])
   if (earlier !== null) summary.push(['earlier', earlierText(earlier)])
   if (former) summary.push(['former owner', formerText(former)])
-  summary.push(...pumpRows(judged))
+  summary.push(...pumpRows(judged), ...withdrawnRows(answer))
   const rows = results
     .toSorted((a, b) => b.evidenceMilli - a.evidenceMilli)
     .map((it) => resultCells(it, statusOf(it, judged, timeMs)))

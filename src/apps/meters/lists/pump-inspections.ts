@@ -7,7 +7,8 @@ import {
   type StationListing,
   stationEvidence,
 } from '../../../contracts/fuel/model.ts'
-import { conditionsOf, type Fact, factsOf } from '../../../metrology/rules/pki/condition.ts'
+import { conditionsOf, type Fact } from '../../../metrology/rules/pki/condition.ts'
+import { isInspection, standingEntries } from '../../../metrology/rules/pki/inspections.ts'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
 import { legalStatusAt } from '../../../metrology/rules/pki/legal-status.ts'
 import type { Registry } from './registry.ts'
@@ -39,7 +40,9 @@ export type PumpPlan = Pump &
     | { readonly skipped: 'waiting'; readonly waitsFor: readonly string[] }
   )
 
-const isInspection = ({ event }: Fact): boolean => event === 'passed' || event === 'rejected'
+/** Returns the note on a pump's inspection that follows from an instrument's. A withdrawal recognizes it by this text. */
+export const noteOn = (passed: boolean, instrument: string): string =>
+  passed ? 'all its instruments passed' : `${instrument} was rejected`
 
 /** Returns the pump at which an inspection took place, if it is recent and the instrument has not moved since. */
 export function recentPumpOf({ registration, history }: InstrumentRecord, fact: Fact, nowMs: number): Pump | undefined {
@@ -54,31 +57,56 @@ export function recentPumpOf({ registration, history }: InstrumentRecord, fact: 
   return wasHere ? { station: place, pump } : undefined
 }
 
-/** Returns the inspection that counts last. A repair does not undo a rejection here. */
-function lastInspection({ history }: InstrumentRecord, nowMs: number): Fact | undefined {
-  const inspections = factsOf(history).filter(isInspection)
-  const event = conditionsOf(inspections)(nowMs).condition === 'rejected' ? 'rejected' : 'passed'
+/**
+ * Returns the inspection that counts last. Neither a repair nor a spot check undoes a rejection here. Otherwise a passed
+ * spot check counts like any pass: it renews no verification, but it is the test that a suspicion asks for.
+ */
+export function lastAmong(inspections: readonly Fact[], nowMs: number): Fact | undefined {
+  const isRejected = conditionsOf(inspections)(nowMs).condition === 'rejected'
   return inspections
-    .filter((it) => it.event === event)
+    .filter(({ event }) => (event === 'rejected') === isRejected)
     .sort((a, b) => a.sinceMs - b.sinceMs)
     .at(-1)
+}
+
+const inspectionsOf = ({ history }: InstrumentRecord): readonly Fact[] => standingEntries(history).filter(isInspection)
+
+/** Returns whether an instrument has passed a spot check since a rejection that only a verification can undo. */
+function isCheckedInVain(record: InstrumentRecord, nowMs: number): boolean {
+  const inspections = inspectionsOf(record)
+  const last = lastAmong(inspections, nowMs)
+  return last?.event === 'rejected' && inspections.some((it) => it.event === 'checked' && it.sinceMs >= last.sinceMs)
+}
+
+/** Returns the height of an instrument's last change. After a withdrawal, withdrawn entries never happened. */
+function changedHeight({ history }: InstrumentRecord, isAfterWithdrawal: boolean): number {
+  const withdrawn = new Set(history.map(({ withdraws }) => withdraws))
+  const changes = history.filter(({ event, derived }, position) => {
+    const isVoid = event === 'withdrawn' || derived || withdrawn.has(position)
+    return event !== 'amended' && !(isAfterWithdrawal && isVoid)
+  })
+  return Math.max(...changes.map(({ height }) => height))
 }
 
 /** Returns the last inspection of a pump, or else of its whole station. */
 export const lastOfPump = (evidence: StationEvidence | undefined, pump: string): StationInspection | undefined =>
   evidence?.pumpInspections?.find((it) => it.pump === pump) ?? evidence?.inspection ?? undefined
 
-/** @param records the pump's instruments that are not removed */
+/**
+ * @param records the pump's instruments that are not removed
+ * @param withdrawn an entry whose inspection of the pump was withdrawn. The plan then makes up for what it held back
+ */
 function planPump(
   pump: Pump,
   records: readonly InstrumentRecord[],
   evidence: StationEvidence | undefined,
   nowMs: number,
+  withdrawn: Fact | undefined,
 ): PumpPlan {
   const last = lastOfPump(evidence, pump.pump)
   const judged = records.map((record) => {
-    const fact = lastInspection(record, nowMs)
-    const isRecent = fact !== undefined && recentPumpOf(record, fact, nowMs) !== undefined
+    const fact = lastAmong(inspectionsOf(record), nowMs)
+    const isRecent = fact !== undefined && recentPumpOf(record, fact, withdrawn?.timeMs ?? nowMs) !== undefined
     // Once a pump has failed, its evidence is set aside anyway, so an older verification of its other instruments will do.
     const hasPassed = legalStatusAt(record, nowMs).status === 'verified' && (isRecent || last?.passed === false)
     return { record, recent: isRecent ? fact : undefined, hasPassed }
@@ -87,23 +115,26 @@ function planPump(
     .flatMap(({ record, recent }) => (recent === undefined ? [] : { ...recent, instrument: record.instrument }))
     .sort((a, b) => a.sinceMs - b.sinceMs)
   const deciding = recent.findLast(({ event }) => event === 'rejected') ?? recent.at(-1)
-  if (deciding === undefined) return { ...pump, skipped: 'superseded' }
+  const stillRejected = records.filter((it) => isCheckedInVain(it, nowMs)).map(({ instrument }) => instrument)
+  const skip = (skipped: 'already' | 'superseded'): PumpPlan =>
+    stillRejected.length > 0 ? { ...pump, skipped: 'waiting', waitsFor: stillRejected } : { ...pump, skipped }
+  if (deciding === undefined) return skip('superseded')
   const { event, sinceMs, latestMs, instrument } = deciding
-  const passed = event === 'passed'
+  const passed = event !== 'rejected'
+  // A withdrawal must not clear a suspicion with passes that had left it alone before.
+  if (passed && recent.every(({ height }) => height < (withdrawn?.height ?? 0))) return skip('superseded')
   const lastMs = last?.at.timeMs ?? -1
   const isCovered = lastMs >= sinceMs
-  if (isCovered && last?.passed === passed) return { ...pump, skipped: 'already' }
-  const changes = records.flatMap(({ history }) =>
-    history.filter((it) => it.event !== 'amended').map((it) => it.height),
-  )
+  if (isCovered && last?.passed === passed) return skip('already')
+  const changes = records.map((it) => changedHeight(it, withdrawn !== undefined))
   const isOverruled = isCovered && (last?.at.height ?? 0) > Math.max(...changes)
   const isBeforeSale = sinceMs + DAY_MS <= (evidence?.soldMs ?? 0)
-  if (isOverruled || isBeforeSale || lastMs >= sinceMs + DAY_MS) return { ...pump, skipped: 'superseded' }
+  if (isOverruled || isBeforeSale || lastMs >= sinceMs + DAY_MS) return skip('superseded')
   const waitsFor = judged.filter(({ hasPassed }) => !hasPassed).map(({ record }) => record.instrument)
   if (passed && waitsFor.length > 0) return { ...pump, skipped: 'waiting', waitsFor }
   // `fuel` shows dates in UTC, where a day's noon has the same date in nearly every time zone.
   const dateMs = latestMs === undefined ? sinceMs : sinceMs + DAY_MS / 2
-  return { ...pump, passed, dateMs, note: passed ? 'all its instruments passed' : `${instrument} was rejected` }
+  return { ...pump, passed, dateMs, note: noteOn(passed, instrument) }
 }
 
 export const evidenceOn = async (station: string, registry: Registry) =>
@@ -112,11 +143,13 @@ export const evidenceOn = async (station: string, registry: Registry) =>
 /**
  * Yields the plans for the pumps of several listed stations at a time. Other places are skipped.
  * @param recordsOf returns instruments' records with the changes of this run
+ * @param withdrawn an entry whose inspection of the pumps was withdrawn
  */
 export async function* planPumps(
   pumps: readonly Pump[],
   registry: Registry,
   recordsOf: (ids: readonly string[]) => Promise<readonly (InstrumentRecord | null)[]>,
+  withdrawn?: Fact,
 ): AsyncGenerator<readonly PumpPlan[]> {
   for (const [region, ofRegion] of Map.groupBy(pumps, ({ station }) => regionOf(station))) {
     const stations = [...Map.groupBy(ofRegion, ({ station }) => station)]
@@ -136,7 +169,7 @@ export async function* planPumps(
       yield listed.flatMap(([, ofStation], i) =>
         ofStation.map((pump) => {
           const records = idsOf(pump).flatMap((id) => byId.get(id) ?? [])
-          return planPump(pump, records, evidence[i], Math.max(Date.now(), ...records.map(nowFor)))
+          return planPump(pump, records, evidence[i], Math.max(Date.now(), ...records.map(nowFor)), withdrawn)
         }),
       )
     }
@@ -150,11 +183,12 @@ async function isListed(station: string, registry: Registry): Promise<boolean> {
 
 export const keyOf = ({ station, pump }: Pump): string => `${station} ${pump}`
 
-/** Returns the current time, or that of the record's last entry if this machine's clock is behind the network's. */
-export const nowFor = ({ history }: InstrumentRecord): number => Math.max(Date.now(), history.at(-1)?.timeMs ?? 0)
+/** Returns the current time, or that of the record's newest entry if this machine's clock is behind the network's. */
+export const nowFor = ({ history }: InstrumentRecord): number =>
+  Math.max(Date.now(), ...history.map(({ timeMs }) => timeMs))
 
 /** Finds the instruments of some pumps. Each query scans the whole register, so one serves a whole region. */
-async function instrumentsAt(region: string, pumps: readonly Pump[], registry: Registry) {
+export async function instrumentsAt(region: string, pumps: readonly Pump[], registry: Registry) {
   const found = new Map(pumps.map((it) => [keyOf(it), [] as string[]]))
   for await (const { instrument, place, pump, status } of registry.scan({ place: region }))
     if (status !== 'removed') found.get(keyOf({ station: place ?? '', pump: pump ?? '' }))?.push(instrument)

@@ -7,7 +7,7 @@ import { EtalonError } from '../../../base/errors.ts'
 import type { MethodResult } from '../../../client/calls/typed.ts'
 import { REPORTED_RESULTS_MAX } from '../../../contracts/fuel/model.ts'
 import { type SubmitOptions, submitting } from '../../command.ts'
-import { say, usage } from '../../output.ts'
+import { readInteger, say, usage } from '../../output.ts'
 import { readerOf, submitCall } from '../../submit/submit-call.ts'
 import { submitterOf } from '../../submit/submitter.ts'
 
@@ -58,8 +58,32 @@ async function checkKnown(pump: string, station: string, options: SubmitOptions)
   if (known.length > 0) say(`warning: ${message}`)
 }
 
+interface InspectOptions extends SubmitOptions {
+  readonly pump?: string | undefined
+  readonly reason?: string | undefined
+}
+
+async function withdrawInspection(station: string, number: string, options: InspectOptions): Promise<void> {
+  const height = readInteger('--withdraw', number, 0, Number.MAX_SAFE_INTEGER)
+  const { reason } = options
+  if (options.pump === undefined)
+    throw usage('--withdraw needs --pump', 'Name the pump. An inspection of a whole station cannot be withdrawn.')
+  if (reason === undefined) throw usage('--withdraw needs --reason', 'Say why the inspection was a mistake.')
+  const pump = await checkedPump(options.pump, station, options)
+  if (!(await runsVersion(readerOf(options, submitterOf(options)), 'fuel', '1.4.0'))) {
+    const remedy = 'Record the right result instead. Only inspections recorded after the switch can be withdrawn.'
+    const message = '--withdraw needs fuel 1.4.0, but the network runs an older version'
+    throw EtalonError.reported('runtime/unknown-method', message, remedy)
+  }
+  await submitCall('fuel', 'withdrawInspection', { station, pump, height, reason }, options, ({ result }) => {
+    const { verdict, failedInspection } = result as MethodResult<'fuel', 'withdrawInspection'>
+    const failure = failedInspection ? ', and it failed the inspection before' : ''
+    return `the inspection no longer counts; the verdict on pump ${pump} of ${station} is ${verdict}${failure}`
+  })
+}
+
 export const inspect = submitting('inspect')
-  .description('record an inspection of a listed station, or of one of its pumps')
+  .description('record an inspection of a listed station, or record or withdraw that of one of its pumps')
   .argument('<station>', 'REGION/ID of the station')
   .option('--passed', 'the station passed the inspection')
   .option('--failed', 'the station failed the inspection')
@@ -67,9 +91,17 @@ export const inspect = submitting('inspect')
   .option('--new-pump', "accept a pump that is not among the station's registered instruments")
   .option('--date <day>', 'inspection date, such as 2026-03-31 (default: now); requires fuel 1.2.0')
   .option('--note <text>', 'remark of up to 200 characters, visible to anyone who can read the ledger')
+  .option('--withdraw <height>', "withdraw the pump's newest inspection, recorded at this height; requires fuel 1.4.0")
+  .option('--reason <text>', 'why the inspection is withdrawn, in up to 200 characters')
   .action(async (station, options) => {
     checkStation(station)
     const { passed = false, failed = false, note } = options
+    if (options.withdraw !== undefined) {
+      if (passed || failed || note !== undefined || options.date !== undefined)
+        throw usage('--withdraw records no new inspection', 'Leave out --passed, --failed, --date and --note.')
+      return await withdrawInspection(station, options.withdraw, options)
+    }
+    if (options.reason !== undefined) throw usage('--reason needs --withdraw', 'Use --note for a remark.')
     if (passed === failed) throw usage('an inspection needs one outcome', 'Pass either --passed or --failed.')
     const dateMs = options.date === undefined ? undefined : dayMs(options.date)
     const pump = options.pump === undefined ? undefined : await checkedPump(options.pump, station, options)

@@ -1,7 +1,8 @@
-import { evidenceOn, lastOfPump, type Pump, type PumpPlan, planPumps } from '../../../apps/meters/index.ts'
+import { type Pump, type PumpPlan, planPumps } from '../../../apps/meters/index.ts'
 import { runsVersion } from '../../../apps/operations/index.ts'
 import { EtalonError } from '../../../base/errors.ts'
 import { refusalText } from '../../../base/time-text.ts'
+import type { Fact } from '../../../metrology/rules/pki/condition.ts'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
 import { type Findings, idsRow } from './shown-tally.ts'
 import type { Session } from './submit-list.ts'
@@ -14,7 +15,7 @@ export interface PumpResult extends Pump {
   readonly reason?: string
 }
 
-const nameOf = ({ station, pump }: Pump): string => `pump ${pump} of ${station}`
+export const nameOf = ({ station, pump }: Pump): string => `pump ${pump} of ${station}`
 
 async function obstacleOf({ client, submitter }: Session): Promise<string | undefined> {
   if (!submitter.roles.some((it) => it === 'nmi' || it === 'surveillance'))
@@ -22,12 +23,16 @@ async function obstacleOf({ client, submitter }: Session): Promise<string | unde
   return (await runsVersion(client, 'fuel', '1.3.0')) ? undefined : 'that needs fuel 1.3.0'
 }
 
-/** @param recordsOf returns instruments' records with the changes of this run */
+/**
+ * @param recordsOf returns instruments' records with the changes of this run
+ * @param withdrawn an entry whose inspection of the pumps was withdrawn
+ */
 export async function recordPumps(
   pumps: readonly Pump[],
   session: Session,
   recordsOf: (ids: readonly string[]) => Promise<readonly (InstrumentRecord | null)[]>,
   isDry = false,
+  withdrawn?: Fact,
 ): Promise<readonly PumpResult[]> {
   let obstacle: Promise<string | undefined> | undefined
   const record = async (plan: PumpPlan): Promise<PumpResult> => {
@@ -44,7 +49,7 @@ export async function recordPumps(
   }
   const results: PumpResult[] = []
   try {
-    for await (const plans of planPumps(pumps, session.registry, recordsOf)) {
+    for await (const plans of planPumps(pumps, session.registry, recordsOf, withdrawn)) {
       const outcomes = await Promise.allSettled(plans.map(record))
       results.push(...outcomes.flatMap((it) => (it.status === 'fulfilled' ? it.value : [])))
       for (const it of outcomes) if (it.status === 'rejected') throw it.reason
@@ -59,7 +64,7 @@ export async function recordPumps(
   return results
 }
 
-const AGAIN = 'run the command again to complete it'
+export const AGAIN = 'run the command again to complete it'
 
 export function pumpText({ outcome, reason, ...pump }: PumpResult): string {
   const texts: Readonly<Record<PumpResult['outcome'], string>> = {
@@ -90,17 +95,4 @@ export function pumpFindings(pumps: readonly PumpResult[]): Findings {
     ],
     isIncomplete: pumps.some(({ outcome }) => outcome === 'unrecorded'),
   }
-}
-
-/** Says what `fuel` keeps after an inspection was withdrawn, if it has that inspection's result for the pump. */
-export async function keptForPump(
-  pump: Pump,
-  withdrawn: InstrumentRecord['history'][number],
-  { registry }: Session,
-): Promise<string | undefined> {
-  const last = lastOfPump(await evidenceOn(pump.station, registry), pump.pump)
-  if (last === undefined || last.at.height < withdrawn.height || last.passed !== (withdrawn.event === 'passed'))
-    return undefined
-  const command = `etalon fuel inspect ${pump.station} --pump ${pump.pump}`
-  return `${nameOf(pump)} stays recorded as ${last.passed ? 'passed' : 'failed'}, and its earlier evidence stays set aside, because \`fuel\` withdraws nothing; record the right result with \`${command}\``
 }

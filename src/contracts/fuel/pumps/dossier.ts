@@ -3,44 +3,48 @@ import { STATE_VALUE_LENGTH_MAX } from '../../engine/block-state.ts'
 import type { Json, MethodContext } from '../../engine/contract.ts'
 import { lengthOf } from '../room.ts'
 import { isExpelled } from '../stations/evidence.ts'
-import { figuresOf, urgencyOf } from '../stations/judge.ts'
+import { figuresOf } from '../stations/judge.ts'
 import type { PumpInspection, PumpResult, StationEvidence, StationInspection } from '../stations/records.ts'
-import { isBetterPast, isOfFormer, type Standing, sinceMsOf, startMsOf } from '../surveys/standing.ts'
-import { findingOf, resultsByPump } from './judge.ts'
+import { isOfFormer, type Standing } from '../surveys/standing.ts'
+import { resultsByPump } from './judge.ts'
 import { outlookJson, type PumpProspect, pumpOutlook } from './outlook.ts'
+import type { UndoStep } from './records.ts'
 import { keptInspections, keptResults } from './room.ts'
+import { PumpState, type Seat, type Station } from './state.ts'
+import { PumpUndo } from './undo.ts'
 
 type Context = MethodContext<never, 'fuel/pumps-judged'>
 
 /** Characters reserved for the names of the pumps' fields, and for what is added after they have been fitted. */
 const RESERVED_LENGTH = 128
 
-const seatOf = ({ organization, product, pump, past }: PumpResult): string =>
-  `${organization} ${product} ${pump} ${past}`
-
 /** The part of a station's dossier that concerns its pumps. The dossier passes its changes on after making them. */
 export class PumpDossier {
   readonly #ctx: Context
-  readonly #station: { readonly evidence: StationEvidence }
+  readonly #station: Station
   readonly #storedPumps: readonly string[]
+  readonly #state: PumpState
+  readonly #undo: PumpUndo
   #outlook: readonly PumpProspect[] = []
   #ranked: readonly PumpProspect[] = []
-  #results: readonly PumpResult[]
-  #inspections: readonly PumpInspection[]
 
-  constructor(ctx: Context, station: { readonly evidence: StationEvidence }) {
-    this.#station = station
+  /** @param steps the inspections that can be withdrawn */
+  constructor(ctx: Context, station: Station, steps: readonly UndoStep[]) {
     const { pumpResults = [], pumpInspections = [] } = station.evidence
-    const expelled = [...new Set(pumpResults.map((it) => it.organization))].filter((it) => isExpelled(ctx, it))
+    const all = [...pumpResults, ...steps.flatMap(({ results }) => results)]
+    const expelled = [...new Set(all.map((it) => it.organization))].filter((it) => isExpelled(ctx, it))
+    const live = (results: readonly PumpResult[]): readonly PumpResult[] =>
+      results.filter((it) => it.untilMs > ctx.timeMs && !expelled.includes(it.organization))
     this.#ctx = ctx
+    this.#station = station
     this.#storedPumps = [...resultsByPump(station.evidence).keys()]
-    this.#results = pumpResults.filter((it) => it.untilMs > ctx.timeMs && !expelled.includes(it.organization))
-    this.#inspections = pumpInspections
+    this.#state = new PumpState(station, live(pumpResults), pumpInspections)
+    this.#undo = new PumpUndo(station, steps, live)
   }
 
   /** Returns the last inspection that covered a pump. */
   inspectionOf(pump: string): StationInspection | null {
-    return this.#inspections.find((it) => it.pump === pump) ?? this.#station.evidence.inspection
+    return this.#state.inspectionOf(pump)
   }
 
   /**
@@ -48,19 +52,16 @@ export class PumpDossier {
    * for the product, even if there are none.
    * @param standing the standing of the station's result
    */
-  add(seat: Pick<PumpResult, 'organization' | 'product'>, pumps: readonly PumpResult[], standing: Standing): void {
+  add(seat: Seat, pumps: readonly PumpResult[], standing: Standing): void {
     if (standing === 'counts' || standing === 'copy') {
-      const isReplaced = (it: PumpResult): boolean =>
-        it.past === undefined && it.organization === seat.organization && it.product === seat.product
-      this.#results = [...this.#results.filter((it) => !isReplaced(it)), ...pumps]
-      this.#setAside()
+      this.#addToAll(pumps, (state, own) => state.replace(seat, own))
     } else if (standing === 'before-inspection') {
-      this.#addPast('earlier', pumps)
+      this.#addToAll(pumps, (state, own) => state.addPast('earlier', own))
     } else if (standing === 'before-sale') {
       // The stored results may be those of an even earlier owner, and two owners' results must not be combined.
       const ofOwner = (it: PumpResult): boolean => isOfFormer(it, this.#station.evidence)
-      if (this.#results.every((it) => it.past !== 'former' || ofOwner(it)))
-        this.#addPast('former', pumps.filter(ofOwner))
+      if (this.#state.results.every((it) => it.past !== 'former' || ofOwner(it)))
+        this.#addToAll(pumps.filter(ofOwner), (state, own) => state.addPast('former', own))
     }
   }
 
@@ -74,53 +75,68 @@ export class PumpDossier {
 
   #standingOf(result: PumpResult, ofStation: Standing): Standing {
     if (ofStation !== 'counts' && ofStation !== 'copy') return ofStation
-    if (!this.#counts(result)) return 'before-inspection'
-    if (!this.#results.includes(result)) return 'station-full'
+    if (!this.#state.counts(result)) return 'before-inspection'
+    if (!this.#state.results.includes(result)) return 'station-full'
     const isSame = (it: PumpResult): boolean =>
       it.pump === result.pump && it.past === undefined && figuresOf(it) === figuresOf(result)
-    return this.#results.find(isSame) === result ? 'counts' : 'copy'
+    return this.#state.results.find(isSame) === result ? 'counts' : 'copy'
   }
 
   withdraw(organization: string): boolean {
-    const hadPumps = this.#results.some((it) => it.organization === organization)
-    this.#results = this.#results.filter((it) => it.organization !== organization)
-    return hadPumps
+    const hadResults = this.#states.map((state) => state.withdraw(organization))
+    return hadResults.includes(true)
   }
 
-  /** Records an inspection of the whole station, which supersedes those of single pumps up to its date. */
   inspectAll(inspection: StationInspection): void {
-    this.#inspections = this.#inspections.filter(({ at }) => at.timeMs > inspection.at.timeMs)
-    this.#setAside()
+    this.#undo.finalize(({ at }) => at.timeMs <= inspection.at.timeMs)
+    for (const state of this.#states) state.inspectAll(inspection)
   }
 
   inspect(inspection: PumpInspection): void {
-    this.#inspections = [inspection, ...this.#inspections.filter(({ pump }) => pump !== inspection.pump)]
-    this.#setAside()
+    this.#undo.push(inspection, this.#state)
+    this.#state.inspect(inspection)
   }
 
-  /** Keeps the pumps of one former owner: the outgoing one, unless the verdict against the stored one is more severe. */
-  sell(): void {
-    const stored = this.#results.filter(({ past }) => past === 'former')
-    const outgoing = this.#results.filter(({ past }) => past !== 'former')
-    this.#results = []
-    this.#addPast('former', outgoing)
-    if (this.#urgencyIn(stored) < this.#urgencyIn(this.#results)) this.#results = stored
+  /** Withdraws a pump's newest inspection. Returns `false`, and changes nothing, if it is final. */
+  withdrawInspection(pump: string): boolean {
+    const alternative = this.#undo.pop(pump)
+    if (alternative === undefined) return false
+    this.#state.restore(pump, alternative.state)
+    return true
+  }
+
+  get hasInspections(): boolean {
+    return this.#state.inspections.length > 0
+  }
+
+  /** @param isFirst whether the station changes hands for the first time */
+  sell(isFirst: boolean): void {
+    // The choice between two former owners depends on all pumps together, so no single pump could reverse it.
+    if (!isFirst) this.#undo.finalize(() => true)
+    for (const state of this.#states) state.sell()
   }
 
   /** Replaces the pumps in a station's evidence by as many as fit in its state value, and predicts their verdicts. */
   fitInto({ pumpResults: _, pumpInspections: __, ...station }: StationEvidence): StationEvidence {
-    if (this.#results.length + this.#inspections.length === 0) return station
+    const state = this.#state
+    if (state.results.length + state.inspections.length === 0) return station
     const room = STATE_VALUE_LENGTH_MAX - RESERVED_LENGTH - lengthOf(station)
-    this.#inspections = keptInspections(this.#inspections, room)
-    this.#results = keptResults(this.#results, station.rules, room - lengthOf(this.#inspections))
+    state.inspections = keptInspections(state.inspections, room)
+    state.results = keptResults(state.results, station.rules, room - lengthOf(state.inspections))
+    this.#undo.finalize(({ pump }) => !state.inspections.some((it) => it.pump === pump))
     const evidence = {
       ...station,
-      ...(this.#results.length > 0 && { pumpResults: this.#results }),
-      ...(this.#inspections.length > 0 && { pumpInspections: this.#inspections }),
+      ...(state.results.length > 0 && { pumpResults: state.results }),
+      ...(state.inspections.length > 0 && { pumpInspections: state.inspections }),
     }
     this.#outlook = pumpOutlook(evidence, this.#ctx.timeMs)
     this.#ranked = this.#outlook.filter(({ rank }) => rank !== null)
     return evidence
+  }
+
+  /** Returns what is needed to withdraw the inspections that `fitInto` has kept. */
+  undoSteps(): readonly UndoStep[] {
+    return this.#undo.steps()
   }
 
   /** The times at which `rankAt` changes. */
@@ -142,29 +158,17 @@ export class PumpDossier {
     this.#ctx.emit('fuel/pumps-judged', { station: evidence.listing.station, outlook })
   }
 
-  #counts({ pump, from }: PumpResult): boolean {
-    return startMsOf(from) > sinceMsOf({ ...this.#station.evidence, inspection: this.inspectionOf(pump) })
+  /** The pumps as they are, and as they would be after each withdrawal. */
+  get #states(): readonly PumpState[] {
+    return [this.#state, ...this.#undo.alternatives.map(({ state }) => state)]
   }
 
-  #setAside(): void {
-    const before = new Set(this.#results.filter((it) => it.past === undefined && !this.#counts(it)))
-    this.#results = this.#results.filter((it) => !before.has(it))
-    this.#addPast('earlier', [...before])
-  }
-
-  #addPast(past: 'earlier' | 'former', added: readonly PumpResult[]): void {
-    const seats = new Map(this.#results.map((it) => [seatOf(it), it]))
-    for (const result of added.map((it) => ({ ...it, past }))) {
-      const known = seats.get(seatOf(result))
-      if (known === undefined || isBetterPast(result, known)) seats.set(seatOf(result), result)
+  /** Adds results to the pumps, and gives each alternative those of its own pump. */
+  #addToAll(results: readonly PumpResult[], add: (state: PumpState, own: readonly PumpResult[]) => void): void {
+    add(this.#state, results)
+    for (const { inspection, state } of this.#undo.alternatives) {
+      const own = results.filter(({ pump }) => pump === inspection.pump)
+      add(state, own)
     }
-    this.#results = [...seats.values()]
-  }
-
-  #urgencyIn(results: readonly PumpResult[]): number {
-    const findings = [...Map.groupBy(results, ({ pump }) => pump).values()].map((it) =>
-      findingOf(it, this.#station.evidence.rules),
-    )
-    return Math.min(...[null, ...findings].map(urgencyOf))
   }
 }

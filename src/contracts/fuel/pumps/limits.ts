@@ -14,3 +14,14 @@ export const STATION_PUMP_RESULTS_MAX = 192
  * @limit pumps. Beyond the limit: The oldest inspection is dropped, passed ones first.
  */
 export const PUMP_INSPECTIONS_MAX = 32
+/**
+ * Maximum number of a pump's inspections that can be withdrawn, newest first. It is lower if the results that they
+ * would restore do not fit in one state value per station.
+ * @limit inspections. Beyond the limit: Older ones are final (`fuel/final-inspection`).
+ */
+export const WITHDRAWABLE_INSPECTIONS_MAX = 4
+/**
+ * Maximum number of withdrawn inspections that a station's verdict lists.
+ * @limit inspections. Beyond the limit: The one that was withdrawn first remains only in the events.
+ */
+export const WITHDRAWN_INSPECTIONS_MAX = 16

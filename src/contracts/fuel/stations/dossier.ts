@@ -2,6 +2,7 @@ import type { TimeMs } from '../../../protocol/types/index.ts'
 import type { Json, MethodContext } from '../../engine/contract.ts'
 import { table } from '../../engine/table.ts'
 import { PumpDossier } from '../pumps/dossier.ts'
+import { currentUndo, undoRecords } from '../pumps/records.ts'
 import { STATION_RESULTS_MAX } from '../surveys/arguments.ts'
 import { firstOf } from '../surveys/odds.ts'
 import type { SurveySettings } from '../surveys/settings.ts'
@@ -59,14 +60,18 @@ export class Dossier {
   /** `undefined` in a version that does not judge pumps. Such a version leaves stored pumps as they are. */
   readonly pumps: PumpDossier | undefined
   readonly #ctx: Context
+  readonly #rules: Rules
   readonly #stored: StationEvidence | undefined
   readonly #past: Record<Past, readonly SurveyResult[]>
   #evidence: StationEvidence
   #isSurveyed: boolean
+  /** Whether the station would be unsurveyed without the inspections of its pumps. */
+  #isOnlyInspected: boolean
 
   /** Loads the evidence, dropping results that have expired or come from expelled organizations. */
   constructor(ctx: Context, rules: Rules, listing: StationListing) {
     this.#ctx = ctx
+    this.#rules = rules
     this.#stored = stationEvidence.get(ctx.state, listing.station)
     const { isUnsurveyed, ...stored } = this.#stored ?? { isUnsurveyed: true }
     this.#evidence = { ...stored, ...openEvidence(ctx, listing, this.#stored) }
@@ -77,7 +82,10 @@ export class Dossier {
         .filter(({ organization }) => !isExpelled(ctx, organization))
     this.#past = { earlier: read('earlier'), former: read('former') }
     this.#setAside()
-    this.pumps = rules.judgesPumps ? new PumpDossier(ctx, this) : undefined
+    const record = rules.withdrawsInspections ? undoRecords.get(ctx.state, listing.station) : undefined
+    const undo = currentUndo(record, this.#stored)
+    this.#isOnlyInspected = undo?.isOnlyInspected ?? !this.#isSurveyed
+    this.pumps = rules.judgesPumps ? new PumpDossier(ctx, this, undo?.steps ?? []) : undefined
   }
 
   get evidence(): StationEvidence {
@@ -91,6 +99,7 @@ export class Dossier {
     const others = results.filter((it) => it !== current)
     if (others.length >= STATION_RESULTS_MAX) return 'station-full'
     this.#isSurveyed = true
+    this.#isOnlyInspected = false
     const { recent: _, uncreditedPpm: __, ...abridgedResult } = reported
     const result = others.length < WITH_RECENT_MAX ? reported : abridgedResult
     const { surveys } = this.#ctx.settings<SurveySettings>()
@@ -132,6 +141,7 @@ export class Dossier {
 
   inspect(inspection: StationInspection): void {
     this.#isSurveyed = true
+    this.#isOnlyInspected = false
     this.#evidence = { ...this.#evidence, inspection }
     this.#setAside()
     this.pumps?.inspectAll(inspection)
@@ -140,6 +150,13 @@ export class Dossier {
   inspectPump(inspection: PumpInspection): void {
     this.#isSurveyed = true
     this.pumps?.inspect(inspection)
+  }
+
+  /** Withdraws a pump's newest inspection. Returns `false`, and changes nothing, if it is final. */
+  withdrawInspection(pump: string): boolean {
+    if (!this.pumps?.withdrawInspection(pump)) return false
+    if (this.#isOnlyInspected && !this.pumps.hasInspections) this.#isSurveyed = false
+    return true
   }
 
   /**
@@ -153,7 +170,7 @@ export class Dossier {
     const finding = this.#accusation(past, earlier?.finding)
     this.#evidence = { ...this.#evidence, results: [], earlier: null, soldMs: timeMs }
     this.#past.earlier = []
-    this.pumps?.sell()
+    this.pumps?.sell(soldMs === 0)
     if (urgencyOf(this.#accusation(this.#past.former, former?.finding)) < urgencyOf(finding)) return
     this.#evidence = { ...this.#evidence, former: { name, address, taxId, fromMs: soldMs, untilMs: timeMs, finding } }
     this.#past.former = past
@@ -168,8 +185,10 @@ export class Dossier {
     const { station } = evidence.listing
     const outlook = this.#outlook()
     const rank = firstOf(outlook.map((it) => it.rank))
-    if (this.#isSurveyed && (this.#stored === undefined || this.#stored.isUnsurveyed)) countSurveyed(state, station)
+    const wasSurveyed = this.#stored !== undefined && !this.#stored.isUnsurveyed
+    if (this.#isSurveyed !== wasSurveyed) countSurveyed(state, station, this.#isSurveyed ? 1 : -1)
     stationEvidence.set(state, station, { ...evidence, rank, ...(!this.#isSurveyed && { isUnsurveyed: true }) })
+    if (this.#rules.withdrawsInspections) this.#saveUndo()
     for (const past of ['earlier', 'former'] as const) {
       if (this.#past[past].length > 0) pastResults.set(state, [past, station], this.#past[past])
       else pastResults.delete(state, [past, station])
@@ -179,6 +198,16 @@ export class Dossier {
     this.#ctx.emit('fuel/station-judged', { ...eventOf(now), outlook: outlook.map(abridged) })
     this.pumps?.announce()
     return now
+  }
+
+  #saveUndo(): void {
+    const { state, height } = this.#ctx
+    const { listing, soldMs } = this.#evidence
+    const steps = this.pumps?.undoSteps() ?? []
+    if (steps.length === 0) undoRecords.delete(state, listing.station)
+    else undoRecords.set(state, listing.station, { height, steps, isOnlyInspected: this.#isOnlyInspected })
+    // All that was known about the station has been withdrawn.
+    if (!this.#isSurveyed && soldMs === undefined) stationEvidence.delete(state, listing.station)
   }
 
   /** Returns the station's finding and rank now, and at each later time at which they may change. */

@@ -44,10 +44,10 @@ export function openEvidence(
   }
 }
 
-/** Counts a station that is surveyed or inspected for the first time. */
-export function countSurveyed(state: MutableStateView, station: string): void {
+/** Counts a station that is surveyed or inspected for the first time. With -1, it takes that back. */
+export function countSurveyed(state: MutableStateView, station: string, change: 1 | -1 = 1): void {
   const register = registers.expect(state, regionOf(station))
-  registers.set(state, regionOf(station), { ...register, surveyed: register.surveyed + 1 })
+  registers.set(state, regionOf(station), { ...register, surveyed: register.surveyed + change })
 }
 
 /** Moves a station in the ranking's index, from the rank that its evidence was loaded with. */

@@ -3,6 +3,7 @@ import { defineQuery } from '../../engine/contract.ts'
 import { object, Type } from '../../engine/type.ts'
 import { Id } from '../arguments.ts'
 import { judgePumps } from '../pumps/judge.ts'
+import { withdrawnInspections } from '../pumps/records.ts'
 import { withFirstPumps } from '../pumps/room.ts'
 import { leading, lengthOf, ROWS_LENGTH_MAX } from '../room.ts'
 import type { Rules } from '../versions.ts'
@@ -41,7 +42,10 @@ export const stationVerdict = (rules: Rules) =>
       if (!rules.judgesPumps) return station
       const pumps = evidence === undefined ? [] : judgePumps(evidence, timeMs)
       const fitting = leading(pumps, ROWS_LENGTH_MAX - lengthOf(station))
-      const answer = { ...station, ...withFirstPumps({ ...station, pumps }, fitting.length) }
+      const withPumps = { ...station, ...withFirstPumps({ ...station, pumps }, fitting.length) }
+      const stored = rules.withdrawsInspections ? withdrawnInspections.get(ctx.state, id) : undefined
+      const withdrawn = stored && leading(stored, ROWS_LENGTH_MAX - lengthOf(withPumps))
+      const answer = { ...withPumps, ...(withdrawn && { withdrawnInspections: withdrawn }) }
       const results = fitting.flatMap(({ pump }) => evidence?.pumpResults?.filter((it) => it.pump === pump) ?? [])
       return { ...answer, pumpResults: leading(results, ROWS_LENGTH_MAX - lengthOf(answer)) }
     },

@@ -16,7 +16,7 @@ export type StationRegister = {
   readonly organization: string
   /** Number of listed stations, including closed ones. */
   readonly stations: number
-  /** Number of stations that have ever been surveyed or inspected. */
+  /** Number of stations that have ever been surveyed or inspected, apart from withdrawn inspections. */
   readonly surveyed: number
 }
 
@@ -153,6 +153,12 @@ export type StationInspection = {
 /** An inspection of only one pump. Since 1.3.0. */
 export type PumpInspection = StationInspection & { readonly pump: string }
 
+/** An inspection of a pump that no longer counts. Since 1.4.0. */
+export type WithdrawnInspection = PumpInspection & {
+  /** `member` belongs to the organization that recorded the inspection. */
+  readonly withdrawn: { readonly member: string; readonly at: Moment; readonly reason: string }
+}
+
 /** A pump with its verdict. In its findings, `stationVerdict` is the verdict on the pump. Since 1.3.0. */
 export type JudgedPump = {
   readonly pump: string
@@ -235,6 +241,8 @@ export type StationAnswer = JudgedStation & {
   readonly results: readonly SurveyResult[]
   /** The results for the listed pumps, as far as they fit in the answer. Since 1.3.0. */
   readonly pumpResults?: readonly PumpResult[]
+  /** The withdrawn inspections of its pumps, if any. The most recently withdrawn comes first. Since 1.4.0. */
+  readonly withdrawnInspections?: readonly WithdrawnInspection[]
 }
 
 /** A fleet's report, which may span several transactions. */

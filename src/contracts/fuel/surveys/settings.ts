@@ -1,6 +1,7 @@
 import type { ContractSettings } from '../../engine/contract.ts'
 import { object, type Static, Type } from '../../engine/type.ts'
-import { settingProperties, settings } from '../settings.ts'
+import { defaultCountries, settingProperties, settings } from '../settings.ts'
+import type { Rules } from '../versions.ts'
 
 const Margin = Type.Integer({ minimum: 2_000, maximum: 200_000 })
 
@@ -28,9 +29,13 @@ export const SURVEY_RULES: SurveyRules = {
 }
 
 /** `surveys` is optional, so that a proposal written for 1.0.0 stays valid. It then takes its default value. */
-export const settingsWithSurveys = {
-  schema: object({ ...settingProperties, surveys: Type.Optional(SurveyRules) }),
-  defaults: { ...settings.defaults, surveys: SURVEY_RULES },
-} satisfies ContractSettings
+const WithSurveys = object({ ...settingProperties, surveys: Type.Optional(SurveyRules) })
+
+/** Returns a version's settings. */
+export function settingsFor(rules: Pick<Rules, 'takesSurveys' | 'followsPortaria227'>): ContractSettings {
+  const defaults = { ...settings.defaults, countries: defaultCountries(rules) }
+  if (!rules.takesSurveys) return { schema: settings.schema, defaults }
+  return { schema: WithSurveys, defaults: { ...defaults, surveys: SURVEY_RULES } }
+}
 
 export type SurveySettings = { readonly surveys: SurveyRules }

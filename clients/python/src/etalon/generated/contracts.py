@@ -171,6 +171,10 @@ class Fuel(_Calls[Submitted, Answered]):
         """Records an inspection of a listed station, or of only one of its pumps. Only periods that begin later count, and an earlier accusation stays visible."""
         return self._call("fuel", "inspectStation", _given({"station": station, "passed": passed, "note": note, "dateMs": date_ms, "pump": pump}), idempotency_key, valid_until)
 
+    def withdraw_inspection(self, *, station: str, pump: str, height: int, reason: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
+        """Withdraws a pump's newest inspection, which the caller's organization recorded at `height`. The pump is judged as if it had never been recorded, and it stays visible."""
+        return self._call("fuel", "withdrawInspection", _given({"station": station, "pump": pump, "height": height, "reason": reason}), idempotency_key, valid_until)
+
     def verdict(self, *, dispenser: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """The verdict on a dispenser with its evidence, its last inspection, and the analysis."""
         return self._read("fuel", "verdict", _given({"dispenser": dispenser}), confirmed, fresh)
@@ -571,16 +575,16 @@ class Pki(_Calls[Submitted, Answered]):
         """Enters an instrument without keys under the caller's prefix, as in `office::4711`. Repeating it replaces all values, which records a move, a sale or a removal."""
         return self._call("pki", "enter", _given({"instrument": instrument, "type": type, "serial": serial, "make": make, "approval": approval, "place": place, "pump": pump, "holder": holder, "public": public, "removed": removed, "reason": reason}), idempotency_key, valid_until)
 
-    def inspect(self, *, instrument: str, since_ms: int | None = None, latest_ms: int | None = None, order: int | None = None, due_ms: int | None = None, seals: Sequence[str] | None = None, reason: str | None = None, passed: bool, until_ms: int | None = None, error_ppm: int | None = None, certificate: str | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
-        """Records a verification until `untilMs`, or a rejection with the deadline `dueMs`. If only the day is known, `sinceMs` and `latestMs` are its first and last moment. A day's rejection outranks its pass, unless that has a higher `order`."""
-        return self._call("pki", "inspect", _given({"instrument": instrument, "sinceMs": since_ms, "latestMs": latest_ms, "order": order, "dueMs": due_ms, "seals": seals, "reason": reason, "passed": passed, "untilMs": until_ms, "errorPpm": error_ppm, "certificate": certificate}), idempotency_key, valid_until)
+    def inspect(self, *, instrument: str, since_ms: int | None = None, latest_ms: int | None = None, order: int | None = None, due_ms: int | None = None, seals: Sequence[str] | None = None, reason: str | None = None, passed: bool, until_ms: int | None = None, error_ppm: int | None = None, certificate: str | None = None, kind: Literal["initial", "periodic", "after-repair", "spot-check", "complaint"] | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
+        """Records a verification until `untilMs`, or a rejection with the deadline `dueMs`. If only the day is known, `sinceMs` and `latestMs` are its first and last moment. A day's rejection outranks its pass, unless that has a higher `order`. Passing a spot check or a complaint is recorded, but changes no status."""
+        return self._call("pki", "inspect", _given({"instrument": instrument, "sinceMs": since_ms, "latestMs": latest_ms, "order": order, "dueMs": due_ms, "seals": seals, "reason": reason, "passed": passed, "untilMs": until_ms, "errorPpm": error_ppm, "certificate": certificate, "kind": kind}), idempotency_key, valid_until)
 
     def repair(self, *, instrument: str, since_ms: int | None = None, latest_ms: int | None = None, order: int | None = None, due_ms: int | None = None, seals: Sequence[str] | None = None, reason: str | None = None, repairer: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
-        """Records a repair under a licence that was valid on its date. The instrument may be used until the licence's deadline for its verification, or until `dueMs` if an authority gives one. It lifts no suspension."""
+        """Records a repair under a licence that was valid on its date. The instrument may be used until the licence's deadline for its verification, or until `dueMs` if an authority gives one, unless its period had ended before its rejection. A repairer must send its own report within 14 days. It lifts no suspension."""
         return self._call("pki", "repair", _given({"instrument": instrument, "sinceMs": since_ms, "latestMs": latest_ms, "order": order, "dueMs": due_ms, "seals": seals, "reason": reason, "repairer": repairer}), idempotency_key, valid_until)
 
     def withdraw_entry(self, *, instrument: str, entry: int, reason: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
-        """Withdraws an inspection, repair, period or seal entry of the caller's organization, by its position in the history. It stays visible, but no longer counts at any time."""
+        """Withdraws an entry by its position in the history: an authority's own inspection, repair, period or seal entry, or a repairer's report, which the licence's issuer or an NMI may withdraw too. It stays visible, but no longer counts at any time."""
         return self._call("pki", "withdrawEntry", _given({"instrument": instrument, "entry": entry, "reason": reason}), idempotency_key, valid_until)
 
     def license(self, *, repairer: str, kinds: Sequence[str], since_ms: int | None = None, until_ms: int, organization: str | None = None, verify_within_ms: int | None = None, reason: str | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
@@ -647,9 +651,13 @@ class Pki(_Calls[Submitted, Answered]):
         """An instrument's legal status at a given time, as known now or at a given height."""
         return self._read("pki", "legalStatus", _given({"instrument": instrument, "timeMs": time_ms, "knownAtHeight": known_at_height}), confirmed, fresh)
 
-    def register(self, *, time_ms: int, registrar: str | None = None, place: str | None = None, pump: str | None = None, type: str | None = None, approval: str | None = None, search: str | None = None, statuses: Sequence[Literal["removed", "suspended", "rejected", "seal-broken", "expired", "repaired", "verified", "unknown"]] | None = None, due_by_ms: int | None = None, only_due: bool | None = None, limit: int | None = None, count_all: bool | None = None, after: str | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
+    def register(self, *, time_ms: int, registrar: str | None = None, place: str | None = None, pump: str | None = None, type: str | None = None, approval: str | None = None, search: str | None = None, holder: str | None = None, operator: str | None = None, statuses: Sequence[Literal["removed", "suspended", "rejected", "seal-broken", "expired", "repaired", "verified", "unknown"]] | None = None, due_by_ms: int | None = None, only_due: bool | None = None, limit: int | None = None, count_all: bool | None = None, after: str | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
         """Instruments with their legal status at `timeMs`, sorted by id. `onlyDue` selects those that need a repair or a verification by `dueByMs`, and `search` a part of the id or serial number. Pass `next` as `after` until it is null, and sum up the pages. `counts` and `due` ignore `statuses` and `onlyDue`. With a `limit`, the scan ends at that many rows, unless `countAll` is set."""
-        return self._read("pki", "register", _given({"timeMs": time_ms, "registrar": registrar, "place": place, "pump": pump, "type": type, "approval": approval, "search": search, "statuses": statuses, "dueByMs": due_by_ms, "onlyDue": only_due, "limit": limit, "countAll": count_all, "after": after}), confirmed, fresh)
+        return self._read("pki", "register", _given({"timeMs": time_ms, "registrar": registrar, "place": place, "pump": pump, "type": type, "approval": approval, "search": search, "holder": holder, "operator": operator, "statuses": statuses, "dueByMs": due_by_ms, "onlyDue": only_due, "limit": limit, "countAll": count_all, "after": after}), confirmed, fresh)
+
+    def report(self, *, from_ms: int, to_ms: int, by: str | None = None, registrar: str | None = None, place: str | None = None, pump: str | None = None, type: str | None = None, approval: str | None = None, search: str | None = None, holder: str | None = None, operator: str | None = None, after: str | None = None, confirmed: bool = False, fresh: bool = False) -> Answered:
+        """Counts the inspections dated from `fromMs` until before `toMs` by instrument type, kind and result, and the instruments by type and legal status at the end of that period. `by` selects the inspecting organization. Instruments without any entry by then are left out. Pass `next` as `after` until it is null, and sum up the pages."""
+        return self._read("pki", "report", _given({"fromMs": from_ms, "toMs": to_ms, "by": by, "registrar": registrar, "place": place, "pump": pump, "type": type, "approval": approval, "search": search, "holder": holder, "operator": operator, "after": after}), confirmed, fresh)
 
     def licence(self, *, repairer: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """A repairer's licence with all its terms."""

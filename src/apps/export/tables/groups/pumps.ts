@@ -1,7 +1,7 @@
 import { boolean, eventTable, integer, ORGANIZATION, text, time } from '../columns.ts'
 import { FINDING, STATION } from './stations.ts'
 
-/** The tables for fuel 1.3.0: single pumps, and deviations without the credit. */
+/** The tables for fuel 1.3.0 and later: single pumps, and deviations without the credit. */
 
 const pump = (path: string) => text('pump', path, "the pump's number at that station")
 
@@ -38,7 +38,8 @@ export const PUMPS = {
     ],
   }),
   pump_inspections: eventTable({
-    about: 'One row per inspection of a single pump. An inspection in `station_inspections` covers all pumps.',
+    about:
+      'One row per inspection of a single pump, including those in `pump_withdrawals`. An inspection in `station_inspections` covers all pumps.',
     added: 8,
     events: ['fuel/pump-inspected'],
     columns: [
@@ -49,6 +50,22 @@ export const PUMPS = {
       time('inspected_at', 'data.dateMs', 'date of the inspection'),
       boolean('passed', 'data.passed', 'whether the pump measured correctly'),
       text('note', 'data.note', "inspector's note, or empty"),
+    ],
+  }),
+  pump_withdrawals: eventTable({
+    about:
+      'One row per withdrawn inspection of a pump. `pump_verdicts` and `station_verdicts` already allow for it. Requires fuel 1.4.0.',
+    added: 10,
+    events: ['fuel/pump-inspection-withdrawn'],
+    columns: [
+      STATION,
+      pump('data.pump'),
+      ORGANIZATION,
+      text('member', 'data.member', 'calling member'),
+      integer('inspection_height', 'data.inspectionHeight', "the inspection's `height` in `pump_inspections`"),
+      time('inspected_at', 'data.dateMs', 'its date'),
+      boolean('passed', 'data.passed', 'its result'),
+      text('reason', 'data.reason', 'why it was withdrawn'),
     ],
   }),
   pump_verdicts: eventTable({
