@@ -155,7 +155,7 @@ export class Edition implements Action<Entry> {
     const { columns } = this.#list
     const cleared = Object.fromEntries(TEXTS.filter((it) => columns.has(it)).map((it) => [it, undefined]))
     const removed = row.removed === true || this.#staysRemoved(row, stored)
-    const reason = removed && !stored.removed ? DELETED : undefined
+    const reason = removed && !stored.removed ? (row.reason ?? DELETED) : undefined
     const entry = { public: false, ...stored, ...cleared, ...row, removed, reason }
     const hasHalf = columns.has('make') !== columns.has('model')
     const isSameMake = hasHalf && row.make !== undefined && stored.make?.split(MODEL).includes(row.make)
