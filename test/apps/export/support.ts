@@ -110,6 +110,10 @@ export async function populate(network: RealNetwork): Promise<void> {
   await Promise.all([instruments, fuel(submit), logbook(submit), register(submit), refused])
   await program(submit, network)
   await Promise.all([surveyStations(network), surveyPumps(network)])
+  const pump = { station: 'mg/cleared', pump: '7' }
+  const inspection = { ...pump, passed: false, note: 'mistaken' }
+  const { height } = await clientOf('utility').submit('fuel', 'inspectStation', inspection)
+  await submit('utility', 'fuel', 'withdrawInspection', { ...pump, height, reason: 'another pump' })
 }
 
 async function register(submit: Submit): Promise<void> {

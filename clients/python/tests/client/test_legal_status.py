@@ -38,6 +38,8 @@ def test_the_status_after_unsorted_calls_is_that_of_the_contract(network, monkey
 
     calls = [
         ("inspect", on(1, passed=True, untilMs=day(3))),
+        ("inspect", on(2, passed=True, kind="spot-check")),
+        ("inspect", on(5, passed=True, kind="complaint")),
         ("inspect", on(4, passed=False, dueMs=day(9))),
         ("inspect", on(4, passed=True)),
         ("repair", on(6, repairer=repairer)),
@@ -53,6 +55,8 @@ def test_the_status_after_unsorted_calls_is_that_of_the_contract(network, monkey
         ("setVerification", {"sinceMs": day(15), "untilMs": day(50)}),
         ("breakSeal", {"sinceMs": day(16), "reason": "opened"}),
         ("renewSeal", {"sinceMs": day(18), "seals": ["S"]}),
+        # The earlier repairs came after the period had ended, so only this one allows the use.
+        ("repair", on(19, repairer=repairer)),
     ]
     seen = set()
     for instrument in (pump, meter):

@@ -195,7 +195,11 @@ describe('the tables exported from a network', () => {
     expect(await csv.query("SELECT count(*) FROM station_results WHERE station = 'mg/mixed'")).toEqual([[2]])
     expect(await csv.query('SELECT station, pump, inspected_at, passed, note FROM pump_inspections')).toEqual([
       ['mg/sealed', '2', TIME, false, ODD_NAME],
+      ['mg/cleared', '7', TIME, false, 'mistaken'],
     ])
+    const withdrawn = `SELECT i.station, i.pump, w.reason FROM pump_withdrawals w
+      JOIN pump_inspections i ON (i.height, i.station, i.pump) = (w.inspection_height, w.station, w.pump)`
+    expect(await csv.query(withdrawn)).toEqual([['mg/cleared', '7', 'another pump']])
     const sealed = `SELECT failed_inspection, earlier_verdict FROM pump_verdicts
       WHERE station = 'mg/sealed' AND pump = '2' ORDER BY height DESC, valid_from LIMIT 1`
     expect(await csv.query(sealed)).toEqual([[true, 'suspect']])
@@ -297,6 +301,7 @@ describe('the tables exported from a network', () => {
   const LATER_TABLES = [
     'pump_results',
     'pump_inspections',
+    'pump_withdrawals',
     'pump_verdicts',
     'station_credits',
     'instrument_suspensions',
