@@ -3,7 +3,6 @@
 export { type ApprovedInstrument, instrumentsOfApproval } from './approval-instruments.ts'
 export { lapsedRepair } from './lapsed-repair.ts'
 export { listRegister, parseDue, type RegisterList, type RegisterSelection } from './register-list.ts'
-export { type RegisterReport, readReport } from './register-report.ts'
 export {
   type ApprovalStatus,
   approvalStateKey,
