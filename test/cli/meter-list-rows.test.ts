@@ -137,12 +137,21 @@ it('the saved due list gives new periods', async () => {
 it('a history finds the instruments whose serial numbers became ids, and marks and types match across lists', async () => {
   await meter('import', file('Serial,Type', 'FSC 10/2,"2"" meter"'), ...ENTER)
   await meter('license', '--list', file('mark,types,issued,expires', 'BY 123,"2"" meter",2024-01-15,'), ...UTC)
-  expect(await inspect(file('Medidor ID,Meter,Data,Resultado', 'x,FSC 10/2,2024-05-04,Reprovado'))).toMatchObject({
+  expect(await inspect(file('Meter,Data,Resultado', 'FSC 10/2,2024-05-04,Reprovado'))).toMatchObject({
     done: 1,
   })
   await meter('repair', '--list', file('instrument,date,mark', 'FSC 10/2,2024-05-05,BY 123'), ...UTC)
   const { type, history } = await recordOf('utility::FSC-10-2')
   expect([type, history.at(-1)?.repairer]).toEqual(['2" meter', 'utility::BY-123'])
+})
+
+it('types and reasons mean the same in any Unicode form, and similar types are named', async () => {
+  const rows = ['u1,Zähler', 'u2,Za\u0308hler', 'u3,zähler.']
+  const { stderr } = await meter('import', file('instrument,type', ...rows), ...ENTER)
+  expect(stderr).toContain('"Zähler", "zähler." count as different types')
+  const suspend = (reason: string) => run('suspend', '--list', file('instrument,reason', `utility::u1,${reason}`))
+  await suspend('Prüfung 7')
+  expect(await suspend('Pru\u0308fung\u00a07')).toMatchObject({ already: 1 })
 })
 
 it('a spot check renews nothing, and can be withdrawn', async () => {

@@ -40,8 +40,10 @@ export async function survey(list: ListFile, read: Reader, tally: Tally, action:
   const duplicates = new Duplicates(action, [...list.numbering, ...ignored])
   for await (const row of list.rows((dropped) => tally.drop(dropped))) {
     const request = read(row)
-    if ('args' in request) duplicates.add(row, request)
-    else {
+    if ('args' in request) {
+      duplicates.add(row, request)
+      tally.spellings.add(request.args as object)
+    } else {
       const id = row.cells[list.columns.get('instrument') ?? 0] ?? ''
       duplicates.addUnreadable(row.line, action.fullId?.(id) ?? id)
     }

@@ -1,5 +1,6 @@
 import type { Dropped, DroppedLines } from '../../tables/index.ts'
 import type { Refusal, Skipped } from './action.ts'
+import { Spellings } from './spellings.ts'
 
 /** Counts the outcomes of a list run. */
 
@@ -22,6 +23,7 @@ export class Tally {
   readonly skipped: { readonly line: number; readonly reason: string }[] = []
   readonly codes = new Map<string, number>()
   readonly first: (Refusal & { readonly line: number })[] = []
+  readonly spellings = new Spellings()
   readonly dropped = new Map<string, DroppedLines>()
 
   /** The number of rows that need nothing more. */

@@ -103,6 +103,8 @@ export async function submitRows(
   const tally = new ShownTally(action.done, isDry)
   const hide = showing(() => `${grouped(tally.rows)} rows checked`)
   const duplicates = await survey(list, read, tally, action).catch(inFile(path)).finally(hide)
+  for (const types of tally.spellings.similar)
+    say(`${titleList(types)} count as different types, also for licences; if they are one, spell it the same`)
   const prepared = await action.prepare?.(rowsWithRecords(rowsToRun(list, read, duplicates), registry), submitter)
   const sender = isDry
     ? await DryRun.of(submitting.client, submitting.genesis, action.method, registry)

@@ -44,6 +44,8 @@ const MAY_BE_BLANK: readonly Field[] = [
   'verify-within',
   'status',
 ]
+/** The fields of words, whose accents macOS may have written as separate characters. */
+const WORDED: readonly Field[] = ['type', 'kind', 'make', 'model', 'approval', 'certificate']
 /** The fields that end a validity, and may therefore state only a year or a month. */
 const LAST_DAYS: readonly Field[] = ['last-valid-day', 'until']
 /**
@@ -187,7 +189,9 @@ export class Cells {
     // A spreadsheet writes a small error with an exponent, and loses nothing that way.
     const lost = field === 'error' && /\dE[+-]\d+$/i.test(cell) ? undefined : lostValue(cell)
     if (lost !== undefined) throw bad(field, cell, lost)
-    return MAY_BE_BLANK.includes(field) && isBlank(cell) ? this.#default(field) : cell
+    if (MAY_BE_BLANK.includes(field) && isBlank(cell)) return this.#default(field)
+    if (field === 'reason') return cell.normalize().replaceAll('\u00a0', ' ')
+    return WORDED.includes(field) ? cell.normalize() : cell
   }
 
   #default(field: Field): string | undefined {

@@ -5,12 +5,13 @@ import { BadRow, bad, type Cells } from './cells.ts'
 import { conversionOf } from './damage.ts'
 import type { Field, TimeField } from './fields.ts'
 import type { ListFile } from './list-file.ts'
+import { remembering } from './remembering.ts'
 import { type Span, startOfDay } from './times.ts'
 import { kindIn } from './visit-kinds.ts'
 
 /** Reads the values in an authority's lists. The functions that take `Cells` throw `BadRow`. */
 
-const wordOf = (cell: string): string => plainTitle(cell).replaceAll(' ', '')
+const wordOf = remembering((cell) => plainTitle(cell).replaceAll(' ', ''))
 
 const PASSED = /^(?:p|pass(?:ed)?|approved|accepted|verified|ok|bestanden|geeicht|io|inordnung|aprovad[oa]|conforme)$/
 const FAILED =

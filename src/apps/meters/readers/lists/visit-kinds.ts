@@ -1,6 +1,7 @@
 import type { InspectionKind } from '../../../../metrology/rules/pki/inspections.ts'
 import { plainTitle } from '../../../tables/index.ts'
 import type { Cells } from './cells.ts'
+import { remembering } from './remembering.ts'
 
 /** Reads why an instrument was inspected, in the words of English, German and Portuguese registers. */
 
@@ -25,18 +26,11 @@ const WORDS: readonly (readonly [InspectionKind, RegExp])[] = [
   ],
 ]
 
-/** A list repeats a few words in all its rows. */
-const known = new Map<string, InspectionKind | undefined>()
-const KNOWN_MAX = 256
-
 /** Returns the kind of inspection that a cell names, or `undefined` if it names none. */
-export function kindOf(cell: string): InspectionKind | undefined {
-  if (known.has(cell)) return known.get(cell)
+export const kindOf = remembering((cell): InspectionKind | undefined => {
   const words = plainTitle(cell)
-  const kind = WORDS.find(([, form]) => form.test(words))?.[0]
-  if (known.size < KNOWN_MAX) known.set(cell, kind)
-  return kind
-}
+  return WORDS.find(([, form]) => form.test(words))?.[0]
+})
 
 /** Returns the kind that a row states, as its kind or else as its service, or that `--kind` gives. */
 export function kindIn(cells: Cells): InspectionKind | undefined {
