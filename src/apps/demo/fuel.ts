@@ -14,7 +14,7 @@ const STATIONS = ['airport', 'bridge', 'harbour', 'market']
 const INSPECTED_STATIONS = ['valley']
 const DISPENSERS_PER_STATION = 2
 /** The largest under-delivery that Brazilian regulations permit, in ppm. */
-const SHORTAGE_PPM_MAX = 3_000
+const SHORTAGE_PPM_MAX = 5_000
 /** The organizations that enroll vehicles. The dispensers' owner is not one of them. */
 const ENROLLERS = ['nmi', 'notified', 'maker']
 const VEHICLES_PER_ENROLLER = 6
