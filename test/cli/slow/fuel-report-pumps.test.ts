@@ -85,7 +85,9 @@ it('two fleets make a pump a suspect, an inspection resets it, and every report 
 })
 
 it("a network on fuel 1.2.0 gets the stations' results with a notice, and refuses --pump", async () => {
-  const { by, report, verdict } = await town(BUILT_IN_CONTRACTS.filter((it) => it !== fuelOf('1.3.0') && it !== fuelOf('1.4.0')))
+  const { by, report, verdict } = await town(
+    BUILT_IN_CONTRACTS.filter((it) => it !== fuelOf('1.3.0') && it !== fuelOf('1.4.0')),
+  )
   const path = pumpStatement(2)
   const sent = await report('nmi', path, '--submit', '--out', at('old.json'), '--json')
   expect(sent.stderr).toContain('has not switched to fuel 1.3.0')

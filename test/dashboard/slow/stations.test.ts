@@ -151,4 +151,14 @@ describe.skipIf(!isInstalled)('the fuel station dashboard', () => {
     expect(await shownIn(cardOf(page, 'Station sp/short'))).toMatch(/no evidence of fraud.* Verdict suspect /)
     expect(await page.getByRole('heading', { level: 1 }).textContent()).toMatch(/^Valid: /)
   })
+
+  test("lists a pump's withdrawn inspection beside its verdict", async () => {
+    const [client, pump] = [network.client(0, 3), { station: 'mg/mixed', pump: '3' }]
+    const { height } = await client.submit('fuel', 'inspectStation', { ...pump, passed: true })
+    await client.submit('fuel', 'withdrawInspection', { ...pump, height, reason: 'another pump' })
+    const page = await open('#/fuel?station=mg/mixed')
+    expect(await shownIn(cardOf(page, 'Station mg/mixed'))).toMatch(
+      /Pump 3: suspect.* Withdrawn inspections Pump 3: .* Withdrawn on .* \(another pump\)/,
+    )
+  })
 })

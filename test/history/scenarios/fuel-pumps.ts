@@ -1,6 +1,15 @@
 import type { Call, Driver } from '../driver.ts'
 import { call, DAY_MS } from '../generate/network.ts'
-import { hasPumps, monthStart, PRODUCTS, period, pump, report, result, withdrawsInspections } from '../generate/surveys.ts'
+import {
+  hasPumps,
+  monthStart,
+  PRODUCTS,
+  period,
+  pump,
+  report,
+  result,
+  withdrawsInspections,
+} from '../generate/surveys.ts'
 import { inspection, withdrawal } from './fuel-verdicts.ts'
 
 /** What fuel has from version 1.3.0 on. Each part expects the station sp/a without evidence. */
@@ -65,7 +74,7 @@ async function withdrawnInspections(driver: Driver): Promise<void> {
     heights.unshift(driver.height)
   }
   await driver.must(...accusation(driver, 4, -90_000))
-  await driver.tryEach([undo(0), undo(heights[0] as number, 'rival'), undo(0, 'watch', 'sp/nothing')])
+  await driver.tryEach([undo(0), undo(heights[0] as number, 'inmetro'), undo(0, 'watch', 'sp/nothing')])
   for (const height of heights) {
     await driver.block([undo(height)])
     await look(driver)

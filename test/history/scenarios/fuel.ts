@@ -4,6 +4,7 @@ import { runCity } from '../generate/city.ts'
 import { LITRE, refuel } from '../generate/fuel.ts'
 import { hasSurveys } from '../generate/generate.ts'
 import { call, DAY_MS, enact, keyAt, settingsChange } from '../generate/network.ts'
+import { withdrawsInspections } from '../generate/surveys.ts'
 import { World } from '../generate/world.ts'
 import { fuelSurveys } from './fuel-surveys.ts'
 import { admit } from './governance.ts'
@@ -37,7 +38,9 @@ async function bounds(driver: Driver): Promise<void> {
     ),
   ]
   for (const { calls } of cases) await driver.aside(() => driver.block(calls))
-  for (const errorPpm of [-3_001, -3_000, 5_000, 5_001]) {
+  // The version that withdraws inspections also has a new limit for Brazil.
+  const shortages = withdrawsInspections(driver) ? [-5_001, -5_000] : [-3_001, -3_000]
+  for (const errorPpm of [...shortages, 5_000, 5_001]) {
     await driver.tryEach([true, false].map((passed) => inspection(driver, 'd0', { errorPpm, passed })))
   }
   for (const ms of [0, 366 * DAY_MS]) {
