@@ -2,7 +2,8 @@ import { execFile } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { promisify } from 'node:util'
 import type { Browser } from 'playwright-core'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it, vi } from 'vitest'
+import { readReport } from '../../../src/apps/meters/index.ts'
 import { Random } from '../../../src/base/random.ts'
 import { isInstalled, launchBrowser } from '../../support/browser.ts'
 import { isLong, shortOrLong } from '../../support/search.ts'
@@ -103,6 +104,11 @@ it(`loads ${DEVICES} devices and ${INSPECTIONS} inspections, and only once`, { t
   expect(await load('devices', ...entering)).toMatchObject({ done: DEVICES, missing: [] })
   expect(await load('inspections', ...inspecting)).toMatchObject({ done: INSPECTIONS, statuses, pumps: [] })
   expect(await load('inspections again', ...inspecting)).toMatchObject({ already: INSPECTIONS, statuses })
+  const client = network().client(0, 0)
+  const query = vi.spyOn(client, 'query')
+  const { inspections } = await readReport(client, { fromMs: 0, toMs: Date.now() })
+  expect(inspections.reduce((sum, { count }) => sum + count, 0)).toBe(INSPECTIONS)
+  expect(query.mock.calls.length).toBeLessThanOrEqual(6)
 })
 
 it('follows a suspect pump through its rejection, repair, verification and sale', { timeout: TIMEOUT_MS }, async () => {

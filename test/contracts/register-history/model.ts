@@ -11,6 +11,8 @@ export interface Visit {
   readonly kind?: string
   /** The end of a pass's period, or a repair's deadline. */
   readonly endMs?: number
+  /** A rejection's deadline, which changes no status. */
+  readonly dueMs?: number
   readonly seals?: readonly string[]
   /** Whether pki 2.4.0 recorded it. */
   readonly isOld?: boolean

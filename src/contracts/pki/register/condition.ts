@@ -13,7 +13,7 @@ import { withDerived } from './derived.ts'
 
 /**
  * Maximum number of derived events per call, which keeps its events within the limit of a receipt.
- * @limit events. Beyond the limit: Only the last are emitted. `pki/status-judged` is always complete.
+ * @limit events. Beyond the limit: Only the last are emitted. The announced statuses are always complete.
  */
 export const DERIVED_EVENTS_MAX = 48
 
