@@ -63,7 +63,7 @@ export interface RunModules {
   /** Aborted with the error that ends the run early. */
   readonly stop: AbortController
   /** Returns why the network's version of the contract cannot take these arguments. */
-  whyTooOld?(args: object): Refusal | undefined
+  whyTooOld?(args: object): Promise<Refusal | undefined>
   /** Receives the instrument's record before a row is sent, also in a dry run. */
   beforeSend?(record: InstrumentRecord | null): Promise<void>
   /** Receives the refused rows in the order of the list. */
@@ -172,7 +172,7 @@ export async function runRow(
   const { action, submitter, registry, sender, stop } = modules
   const plan = action.plan(request, record, submitter)
   if (plan === 'already' || !('send' in plan)) return plan
-  const tooOld = modules.whyTooOld?.(plan.send)
+  const tooOld = await modules.whyTooOld?.(plan.send)
   if (tooOld !== undefined) return tooOld
   // The approval of an instrument without keys is only text.
   const missing = action.method === 'enter' ? undefined : await registry.missing(plan.send)

@@ -44,14 +44,14 @@ export async function openSession(method: ListMethod, options: SubmitOptions, su
   const { organization } = submitting.submitter.identity
   const stop = new AbortController()
   const client = readerOf(options, submitting.submitter)
-  const [height, hasPki25] = await Promise.all([client.height(), runsVersion(client, 'pki', '2.5.0')])
+  const height = await client.height()
   const registry = new Registry(client, height, stop.signal)
   const { roles, signed } = newestPki.methods[method]
   const submitter = { organization, roles: await registry.demandRole(organization, roles) }
   if (signed === true && submitting.submitter.token !== undefined) {
     throw usage(`${method} needs a member's signature`, 'Use --key FILE instead of the token.')
   }
-  return { submitting, client, height, registry, submitter, stop, hasPki25 }
+  return { submitting, client, height, registry, submitter, stop }
 }
 
 /** Submits a list, and prints the result. @throws CheckFailed unless every row succeeds */
@@ -92,7 +92,7 @@ export interface Submission {
  * instead of thrown.
  */
 export async function submitRows(
-  { submitting, client, height, registry, submitter, stop, hasPki25 }: Session,
+  { submitting, client, height, registry, submitter, stop }: Session,
   { list, action, read, use, finish }: Submission,
   options: ListOptions,
 ): Promise<void> {
@@ -116,7 +116,7 @@ export async function submitRows(
   const unwatch = watch({ tally, stop, abandon, timeoutMs, progress, obstacle: () => sending?.obstacle })
   const modules: RunModules = {
     ...{ action: prepared ?? action, submitter, registry, sender, tally, stop },
-    ...(!hasPki25 && { whyTooOld }),
+    whyTooOld: versionCheck(client),
     beforeSend: listWarner(client, action.method, height),
     onRefused(rows) {
       for (const [{ line }, refusal] of rows) tally.list(line, refusal)
@@ -143,14 +143,19 @@ export async function submitRows(
   if (tally.complete < tally.rows || isUnfinished) throw new CheckFailed()
 }
 
-/** Returns why a version of `pki` before 2.5.0 would refuse a row that a later one accepts. */
-function whyTooOld(args: object): Refusal | undefined {
-  const text = Object.values(args)
-    .flat()
-    .find((it) => typeof it === 'string' && it.includes('"'))
-  if (text === undefined) return undefined
-  const reason = `the quotation marks in ${text} need pki 2.5.0, but the network runs an older version; write ' or ″ instead`
-  return { code: 'runtime/invalid-arguments', reason }
+/** Returns a check for the rows that need pki 2.5.0. It asks for the network's version once the first one does. */
+function versionCheck(client: Session['client']): (args: object) => Promise<Refusal | undefined> {
+  let isCurrent: Promise<boolean> | undefined
+  return async (args) => {
+    const text = Object.values(args)
+      .flat()
+      .find((it) => typeof it === 'string' && it.includes('"'))
+    if (text === undefined) return undefined
+    isCurrent ??= runsVersion(client, 'pki', '2.5.0')
+    if (await isCurrent) return undefined
+    const reason = `the quotation marks in ${text} need pki 2.5.0, but the network runs an older version; write ' or ″ instead`
+    return { code: 'runtime/invalid-arguments', reason }
+  }
 }
 
 /** Prints which columns are used and which are ignored, because most of a registration cannot be corrected later. */

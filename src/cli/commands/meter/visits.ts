@@ -28,7 +28,7 @@ import { failUnless, printResult, readInteger, say } from '../../output.ts'
 import { journallingSubmitter, printReceipt } from '../../submit/submit-call.ts'
 import { listWarner } from './approval-warnings.ts'
 import type { VisitFlags } from './inspection-options.ts'
-import { demandPki } from './pki-version.ts'
+import { demandPki, runsPki } from './pki-version.ts'
 import { pumpFindings, pumpText, recordPumps } from './pump-results.ts'
 import { withdrawForPumps } from './pump-withdrawals.ts'
 import {
@@ -64,8 +64,9 @@ export async function recordVisits(
   const deadlineIn = optionalPeriod('--deadline-in', options.deadlineIn)
   // A repairer needs no role to withdraw its report, just as for sending it.
   const session = await registerSession(options.withdraw === undefined ? method : 'repair', method, options)
-  const { registry, submitter, hasPki25: hasKinds } = session
-  if (values.kind !== undefined || options.column?.some((it) => /^kind=./.test(it)))
+  const { registry, submitter } = session
+  const hasKinds = method === 'inspect' && (await runsPki(options, '2.5.0'))
+  if (!hasKinds && (values.kind !== undefined || options.column?.some((it) => /^kind=./.test(it))))
     await demandPki(
       options,
       '2.5.0',
