@@ -3,7 +3,7 @@ import { nativeSuite } from '../../src/base/crypto/native.ts'
 import { DAY_MS } from '../../src/base/units.ts'
 import { FUEL_VERSIONS } from '../../src/contracts/fuel/index.ts'
 import { type DispenserFinding, type FindingsRecord, OPEN_REFUELS_MAX } from '../../src/contracts/fuel/model.ts'
-import { identity } from '../../src/contracts/identity/index.ts'
+import { IDENTITY_VERSIONS } from '../../src/contracts/identity/index.ts'
 import { PKI_VERSIONS } from '../../src/contracts/pki/index.ts'
 import { readingStatement } from '../../src/metrology/rules/fuel/statements.ts'
 import type { Role } from '../../src/protocol/types/index.ts'
@@ -31,7 +31,7 @@ const ORGANIZATIONS: Organizations = [
 
 /** The fuel contract of one network, with its state in memory. */
 export class Field {
-  readonly #ledger = new MemoryLedger([...FUEL_VERSIONS, identity, ...PKI_VERSIONS], '1.0.0', ORGANIZATIONS)
+  readonly #ledger = new MemoryLedger([...FUEL_VERSIONS, ...IDENTITY_VERSIONS, ...PKI_VERSIONS], '1.0.0', ORGANIZATIONS)
   readonly #world: World
   readonly #sequences: number[]
   /** Number of accepted readings per dispenser. */

@@ -11,8 +11,8 @@ import type { DeployedCode, SystemContracts } from './engine/system-contracts.ts
 import { FUEL_VERSIONS } from './fuel/index.ts'
 import { GOVERNANCE_VERSIONS } from './governance/index.ts'
 import { contractSettings, contractVersions, GOVERNANCE } from './governance/model.ts'
-import { identity } from './identity/index.ts'
-import { memberKeys, organizations } from './identity/model.ts'
+import { IDENTITY_VERSIONS } from './identity/index.ts'
+import { IDENTITY, memberKeys, organizations } from './identity/model.ts'
 import { logbook } from './logbook/index.ts'
 import { MEASURING_VERSIONS } from './measuring/index.ts'
 import { PKI_VERSIONS } from './pki/index.ts'
@@ -23,7 +23,7 @@ import { refuseTakenNames, takenNames } from './taken-names.ts'
 const VERSIONS_BY_CONTRACT = [
   FUEL_VERSIONS,
   GOVERNANCE_VERSIONS,
-  [identity],
+  IDENTITY_VERSIONS,
   [logbook],
   MEASURING_VERSIONS,
   PKI_VERSIONS,
@@ -37,7 +37,7 @@ export const BUILT_IN_CONTRACTS: readonly Contract[] = [
 ]
 
 const SYSTEM: Omit<SystemContracts, 'deployed'> = {
-  identity: { contract: identity.name, organizations, keys: memberKeys, addingKeys: ['enroll', 'rotate'] },
+  identity: { contract: IDENTITY, organizations, keys: memberKeys, addingKeys: ['enroll', 'rotate'] },
   governance: { contract: GOVERNANCE, settings: contractSettings, versions: contractVersions },
 }
 

@@ -6,7 +6,7 @@ import type { Genesis, Transaction } from '../protocol/types/index.ts'
 import { createRuntime } from './built-in.ts'
 import { encodeCanonical } from './engine/canonical.ts'
 import { hashText } from './engine/text.ts'
-import { identity } from './identity/index.ts'
+import { IDENTITY_VERSIONS } from './identity/index.ts'
 import { logbook } from './logbook/index.ts'
 import { ALGORITHMS } from './measuring/model.ts'
 
@@ -90,7 +90,7 @@ const SPEED = {
 }
 
 function receiptsHash(suite: CryptoSuite): string {
-  const runtime = createRuntime({ contracts: [identity, logbook], suite, genesis: KNOWN_GENESIS })
+  const runtime = createRuntime({ contracts: [...IDENTITY_VERSIONS, logbook], suite, genesis: KNOWN_GENESIS })
   const state = new Map(runtime.genesisState().map(({ key, value }) => [key, value]))
   const { receipts } = runtime.execute({ height: 1, timeMs: 1 }, KNOWN_TRANSACTIONS, state)
   return hashText(suite, receipts.map((receipt) => toHex(encodeReceipt(receipt))).join())

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { nativeSuite } from '../../src/base/crypto/native.ts'
-import { identity } from '../../src/contracts/identity/index.ts'
+import { newestIdentity as identity } from '../../src/contracts/identity/index.ts'
 import { type EtalonClient, readStateFile, type VerifiedReceipt } from '../../src/entries/client.ts'
 import { inProcess, temporaryFolder } from '../cli/support.ts'
 import { InProcessNetwork, PATIENT, until } from '../support/in-process.ts'

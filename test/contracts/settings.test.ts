@@ -117,6 +117,7 @@ describe("a contract's code hash", () => {
       'governance@2.3.0',
       'governance@2.4.0',
       'governance@2.5.0',
+      'identity@2.1.0',
       'measuring@1.1.0',
       'measuring@1.2.0',
       'measuring@1.3.0',

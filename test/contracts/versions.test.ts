@@ -165,7 +165,7 @@ describe('a contract added by vote', () => {
 describe('the contract versions in a genesis file', () => {
   it('are the newest versions for a new network, and are active from its start', () => {
     const named = foundingVersions([...BUILT_IN_CONTRACTS, FIRST, SECOND])
-    expect(named).toMatchObject({ dial: '1.10.0', identity: '2.0.0' })
+    expect(named).toMatchObject({ dial: '1.10.0', identity: '2.1.0' })
     const chain = start([FIRST, SECOND], named)
     expect(call(chain, 'changed').value.says).toBe('new')
     expect(costs((it) => chain.runtime.costOf(it))).toEqual([2, 4, 7])

@@ -5,8 +5,9 @@ import { expect, onTestFinished } from 'vitest'
 import { RELEASE } from '../../src/base/release.ts'
 import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.ts'
 import type * as Client from '../../src/entries/client.ts'
-import { EtalonClient } from '../../src/entries/client.ts'
+import { EtalonClient, readMemberKey } from '../../src/entries/client.ts'
 import type * as Node from '../../src/index.ts'
+import { generateMemberKey } from '../../src/node/config/index.ts'
 import { lastJson, spawned } from '../cli/support.ts'
 import { testKey } from '../contracts/pki-support.ts'
 import { eventually } from '../support/eventually.ts'
@@ -310,24 +311,59 @@ async function switchVersion(proposal: string): Promise<number> {
   return approved?.from ?? 0
 }
 
-/** Switches to each later built-in version, while the client of the release goes on anchoring records. */
-async function switchPki(): Promise<void> {
-  const network = ['--url', processes.node(1).url, '--genesis', join(folder, 'genesis.json')]
-  const verify = async () =>
-    (await etalon(['meter', 'verify', 'absent', pcdfRecord(testKey('p256', 1)), ...network])).stderr
-  const inForce = async () => (await status(1)).contractVersions.find((it) => it.name === 'pki' && it.inForce)?.version
-  const first = processes.genesis.contracts?.pki
+/** Switches to each later version of a built-in contract, while the client of the release goes on calling it. */
+async function switchBuiltIn(contract: string): Promise<void> {
+  const inForce = async () =>
+    (await status(1)).contractVersions.find((it) => it.name === contract && it.inForce)?.version
+  const first = processes.genesis.contracts?.[contract]
   expect(await inForce()).toBe(first)
-  expect(await verify()).toContain('pki/unknown-instrument')
-  const versions = BUILT_IN_CONTRACTS.flatMap(({ name, version }) => (name === 'pki' ? [version] : []))
+  const versions = BUILT_IN_CONTRACTS.flatMap(({ name, version }) => (name === contract ? [version] : []))
   for (const version of versions.slice(versions.indexOf(first ?? '') + 1)) {
-    const proposed = await org(1, 'propose', 'contract', 'pki', version, '--from', '0')
+    const proposed = await org(1, 'propose', 'contract', contract, version, '--from', '0')
     const [, proposal = ''] = /^proposal (\d+):/.exec(proposed.stdout) ?? []
     for (const id of FOUNDERS) await org(id, 'vote', proposal, '--approve')
-    await until(async () => (await inForce()) === version, `pki ${version}`)
-    await settle()
-    expect(await verify()).toContain('pki/unknown-instrument')
+    await until(async () => (await inForce()) === version, `${contract} ${version}`)
   }
+}
+
+/** Switches the built-in contracts. Members and tokens keep their rights, and a member can be limited only afterwards. */
+async function switchBuiltIns(): Promise<void> {
+  const { url } = processes.node(1)
+  const network = ['--url', url, '--genesis', join(folder, 'genesis.json')]
+  const admin = processes.client(1)
+  const key = generateMemberKey(organization(1), 'anna')
+  await admin.submit('identity', 'enroll', {
+    name: 'anna',
+    keyType: 'ed25519',
+    publicKey: key.publicKey,
+    kind: 'client',
+  })
+  const anna = new EtalonClient({
+    genesis: processes.genesis,
+    urls: [url],
+    identity: readMemberKey(JSON.stringify(key)),
+  })
+  const note = { category: 'note', subject: 'upgrade', payload: 'checked' }
+  const headers = { authorization: `Bearer ${processes.token(organization(1))}`, 'content-type': 'application/json' }
+  const expectUsable = async () => {
+    const verified = await etalon(['meter', 'verify', 'absent', pcdfRecord(testKey('p256', 1)), ...network])
+    expect(verified.stderr).toContain('pki/unknown-instrument')
+    expect((await anna.submit('logbook', 'append', note)).status).toBe('done')
+    const vouched = await fetch(`${url}/v1/calls/logbook/append`, {
+      method: 'POST',
+      headers,
+      body: JSON.stringify(note),
+    })
+    expect(vouched.status).toBe(200)
+  }
+  const limit = () => admin.submit('identity', 'limit', { name: 'anna', allow: [] })
+  await expectUsable()
+  await expect(limit()).rejects.toMatchObject({ code: 'runtime/unknown-method' })
+  for (const contract of ['pki', 'fuel', 'identity']) await switchBuiltIn(contract)
+  await settle()
+  await expectUsable()
+  expect((await limit()).status).toBe('done')
+  await expect(anna.submit('logbook', 'append', note)).rejects.toMatchObject({ code: 'identity/not-authorized' })
 }
 
 async function expectNothingLost(): Promise<void> {
@@ -381,7 +417,7 @@ export async function upgrade(): Promise<void> {
   await replace(3, RELEASE)
   await joinWithCode()
   const from = await switchVersion(proposal)
-  await switchPki()
+  await switchBuiltIns()
   await load.finish()
   expect(load.failure).toBeUndefined()
 

@@ -1,6 +1,7 @@
 import { type KeyType, LIMITS, type Transaction } from '../../protocol/types/index.ts'
 import type { Caller, StateView } from './contract.ts'
 import type { RuntimeRefusalCode } from './describe.ts'
+import { allows } from './rights.ts'
 import { shown } from './schema.ts'
 import { type IdentityTables, type OrganizationEntry, type ReadText, stateOf } from './system-contracts.ts'
 
@@ -17,6 +18,7 @@ export interface RuntimeRefusal extends RefusalInfo {
 
 interface KeyHolder {
   readonly keyType: KeyType
+  readonly allow: readonly string[] | undefined
   readonly caller: Caller
 }
 
@@ -48,10 +50,11 @@ export class Callers {
     this.#organizations.clear()
   }
 
-  of({ organization, authentication, contract, method }: Transaction): Caller | RuntimeRefusal {
+  of(transaction: Transaction): Caller | RuntimeRefusal {
+    const { organization, authentication, contract, method } = transaction
     const caller =
       authentication.mode === 'signed'
-        ? this.#signed(authentication.publicKey, authentication.keyType, organization)
+        ? this.#signed(authentication.publicKey, authentication.keyType, transaction)
         : this.#vouched(authentication.client, organization)
     const addsKey = contract === this.#identity.contract && this.#identity.addingKeys.includes(method)
     if (!addsKey || 'code' in caller) return caller
@@ -60,7 +63,11 @@ export class Callers {
     return { code: 'identity/keys-frozen', detail: `proposal ${frozen.proposal} gives ${organization} a new admin` }
   }
 
-  #signed(publicKey: string, keyType: KeyType, organization: string): Caller | RuntimeRefusal {
+  #signed(
+    publicKey: string,
+    keyType: KeyType,
+    { organization, contract, method }: Transaction,
+  ): Caller | RuntimeRefusal {
     let holder = this.#keys.get(publicKey)
     if (holder === undefined) {
       holder = this.#holderOf(publicKey)
@@ -69,8 +76,12 @@ export class Callers {
     }
     if ('code' in holder) return holder
     if (holder.keyType !== keyType) return unknownKey(publicKey)
-    if (holder.caller.organization === organization) return holder.caller
-    return { code: 'identity/wrong-organization', detail: `the key belongs to ${holder.caller.organization}` }
+    const { caller, allow } = holder
+    if (caller.organization !== organization)
+      return { code: 'identity/wrong-organization', detail: `the key belongs to ${caller.organization}` }
+    if (allows(allow, contract, method)) return caller
+    const why = allow?.length === 0 ? 'is read-only' : `is not allowed to call ${contract}.${method}`
+    return { code: 'identity/not-authorized', detail: `${caller.member} of ${organization} ${why}` }
   }
 
   #vouched(client: string, organization: string): Caller | RuntimeRefusal {
@@ -99,13 +110,13 @@ export class Callers {
   #holderOf(publicKey: string): KeyHolder | RuntimeRefusal {
     const key = this.#identity.keys.get(this.#state, publicKey)
     if (key === undefined) return unknownKey(publicKey)
-    const { organization, name: member, kind, keyType } = key
+    const { organization, name: member, kind, keyType, allow } = key
     if (key.retired) {
       return { code: 'identity/unknown-key', detail: `the key of ${member} of ${organization} is retired` }
     }
     const record = this.#organizationOf(organization)
     if ('code' in record) return record
-    return { keyType, caller: { organization, roles: record.roles, member, kind, mode: 'signed' } }
+    return { keyType, allow, caller: { organization, roles: record.roles, member, kind, mode: 'signed' } }
   }
 
   #organizationOf(id: string): OrganizationEntry | RuntimeRefusal {

@@ -161,8 +161,9 @@ export const RUNTIME_REFUSALS = {
     remedy: 'Choose a client name of 1 to 64 characters.',
   },
   'identity/not-authorized': {
-    title: 'The caller lacks the role or kind that the method requires',
-    remedy: 'Run `etalon contracts CONTRACT METHOD` to see who may call the method.',
+    title: 'The caller lacks the role or kind that the method requires, or is limited to other calls',
+    remedy:
+      "Run `etalon contracts CONTRACT METHOD` to see who may call the method, and `etalon org show ORG --members` for a member's limits.",
   },
 } as const satisfies Refusals
 

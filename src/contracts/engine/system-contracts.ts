@@ -50,6 +50,8 @@ export type KeyEntry = {
   readonly kind: Member['kind']
   readonly keyType: KeyType
   readonly retired: boolean
+  /** The calls that the key may sign. Missing if it may sign all. */
+  readonly allow?: readonly string[]
 }
 
 /** Tables that hold the results of votes. Their ids are contract names. */

@@ -27,10 +27,24 @@ export function organizationEntries({ id, name, roles, members }: GenesisOrganiz
 /**
  * Returns the state entries for a new member: its record, and the key record that identifies it in signed transactions.
  */
-export function memberEntries(organization: string, member: Member, enrolled: Moment): readonly Entry[] {
+export function memberEntries(
+  organization: string,
+  member: Member,
+  enrolled: Moment,
+  allow?: readonly string[],
+): readonly Entry[] {
   const { name, kind, keyType, publicKey } = member
-  const key: KeyRecord = { organization, name, kind, keyType, retired: false }
-  const record: MemberRecord = { organization, name, kind, keyType, publicKey, enrolled, retired: null }
+  const key: KeyRecord = { organization, name, kind, keyType, retired: false, ...(allow && { allow }) }
+  const record: MemberRecord = {
+    organization,
+    name,
+    kind,
+    keyType,
+    publicKey,
+    enrolled,
+    retired: null,
+    ...(allow && { allow }),
+  }
   return [
     { key: memberKeys.key(publicKey), value: key },
     { key: members.key([organization, name]), value: record },

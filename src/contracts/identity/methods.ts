@@ -2,36 +2,50 @@ import type { KeyType } from '../../protocol/types/index.ts'
 import { Name, PublicKey } from '../engine/argument-types.ts'
 import { announce } from '../engine/audit.ts'
 import { defineMethod, type MethodContext } from '../engine/contract.ts'
+import { AllowedCalls, EVERY_CALL, storedRights } from '../engine/rights.ts'
 import { object, Type } from '../engine/type.ts'
+import { when } from '../engine/version-table.ts'
 import { memberEntries } from './entries.ts'
 import { keyProblem } from './keys.ts'
 import { memberKeys, members, organizations } from './records.ts'
+import type { Rules } from './versions.ts'
 
-export const enroll = defineMethod({
-  summary: "Enrolls a new member with a key in the caller's organization. Names and keys cannot be reused.",
-  args: object({
-    name: Name,
-    ...PublicKey,
-    kind: Type.Union([Type.Literal('admin'), Type.Literal('operator'), Type.Literal('client')]),
-  }),
-  roles: 'any',
-  kinds: ['admin'],
-  signed: true,
-  events: ['identity/enrolled'],
-  refusals: ['identity/bad-key', 'identity/key-taken', 'identity/name-taken'],
-  handler(ctx, { name, keyType, publicKey, kind }) {
-    const { organization } = ctx.caller
-    refuseUnfitKey(ctx, keyType, publicKey)
-    members.needFree(ctx, [organization, name], 'identity/name-taken')
-    const enrolled = { height: ctx.height, timeMs: ctx.timeMs }
-    for (const entry of memberEntries(organization, { name, kind, keyType, publicKey }, enrolled)) {
-      ctx.state.set(entry.key, entry.value)
-    }
-    if (kind === 'admin') countAdmins(ctx, organization, 1)
-    announce(ctx, 'identity/enrolled', { organization, name, kind, keyType, publicKey, by: ctx.caller.member })
-    return { organization, name }
-  },
-})
+export const enroll = (rules: Rules) =>
+  defineMethod({
+    summary:
+      "Enrolls a new member with a key in the caller's organization. `allow` limits its calls. Names and keys cannot be reused.",
+    args: object({
+      name: Name,
+      ...PublicKey,
+      kind: Type.Union([Type.Literal('admin'), Type.Literal('operator'), Type.Literal('client')]),
+      allow: Type.Optional(AllowedCalls),
+    }),
+    roles: 'any',
+    kinds: ['admin'],
+    signed: true,
+    events: ['identity/enrolled'],
+    refusals: [
+      'identity/bad-key',
+      'identity/key-taken',
+      'identity/name-taken',
+      ...when(rules.limitsMembers, 'identity/admin-unlimited'),
+    ],
+    handler(ctx, { name, keyType, publicKey, kind, ...given }) {
+      const { organization, member: by } = ctx.caller
+      const allow = storedRights(given.allow)
+      if (kind === 'admin' && allow !== undefined)
+        return ctx.refuse('identity/admin-unlimited', `${name} would be an admin`)
+      refuseUnfitKey(ctx, keyType, publicKey)
+      members.needFree(ctx, [organization, name], 'identity/name-taken')
+      const enrolled = { height: ctx.height, timeMs: ctx.timeMs }
+      for (const entry of memberEntries(organization, { name, kind, keyType, publicKey }, enrolled, allow)) {
+        ctx.state.set(entry.key, entry.value)
+      }
+      if (kind === 'admin') countAdmins(ctx, organization, 1)
+      announce(ctx, 'identity/enrolled', { organization, name, kind, keyType, publicKey, by, ...(allow && { allow }) })
+      return { organization, name }
+    },
+  })
 
 export const retire = defineMethod({
   summary: "Permanently retires a member of the caller's organization. The last admin cannot be retired.",
@@ -96,6 +110,36 @@ export const rotate = defineMethod({
     members.set(ctx.state, [organization, name], { ...member, keyType, publicKey })
     announce(ctx, 'identity/key-rotated', { organization, name, keyType, publicKey, replaced: member.publicKey, by })
     return { organization, name }
+  },
+})
+
+export const limit = defineMethod({
+  summary:
+    "Replaces the calls that a member of the caller's organization may make. Each entry of `allow` is `CONTRACT.METHOD`, `CONTRACT.*`, or `*` for every call. An empty list makes the member read-only. An admin cannot be limited.",
+  args: object({ name: Name, allow: AllowedCalls }),
+  roles: 'any',
+  kinds: ['admin'],
+  signed: true,
+  events: ['identity/limited'],
+  refusals: ['identity/unknown-member', 'identity/already-retired', 'identity/admin-unlimited'],
+  handler(ctx, { name, ...given }) {
+    const { organization, member: by } = ctx.caller
+    const { allow: previous = [EVERY_CALL], ...member } = members.need(
+      ctx,
+      [organization, name],
+      'identity/unknown-member',
+    )
+    if (member.retired !== null) {
+      return ctx.refuse('identity/already-retired', `${name} was retired at height ${member.retired.height}`)
+    }
+    if (member.kind === 'admin') return ctx.refuse('identity/admin-unlimited', `${name} is an admin`)
+    const allow = storedRights(given.allow)
+    const { allow: _previous, ...key } = memberKeys.expect(ctx.state, member.publicKey)
+    memberKeys.set(ctx.state, member.publicKey, { ...key, ...(allow && { allow }) })
+    members.set(ctx.state, [organization, name], { ...member, ...(allow && { allow }) })
+    const result = { organization, name, allow: allow ?? [EVERY_CALL] }
+    announce(ctx, 'identity/limited', { ...result, previous, by })
+    return result
   },
 })
 

@@ -28,6 +28,8 @@ export type KeyRecord = {
   readonly kind: Member['kind']
   readonly keyType: KeyType
   readonly retired: boolean
+  /** A copy of the member's `allow`. */
+  readonly allow?: readonly string[]
 }
 
 /** A member. */
@@ -40,6 +42,8 @@ export type MemberRecord = {
   /** The block in which the member was enrolled. Height 0 for founding members. */
   readonly enrolled: { readonly height: number; readonly timeMs: number }
   readonly retired: { readonly height: number; readonly timeMs: number } | null
+  /** The calls that the member may make, as `CONTRACT.METHOD` or `CONTRACT.*`. Missing if it has no limits. */
+  readonly allow?: readonly string[]
 }
 
 export const organizations = table<OrganizationRecord>('organizations')

@@ -31,6 +31,10 @@ export const refusals = {
     title: "An organization's last admin cannot be retired",
     remedy: 'Enroll another admin first.',
   },
+  'identity/admin-unlimited': {
+    title: 'An admin cannot be limited',
+    remedy: 'Enroll another member for this job, of the kind `operator` or `client`.',
+  },
   'identity/bad-did': {
     title: 'The identifier is not a DID of an organization or member of this network',
     remedy:

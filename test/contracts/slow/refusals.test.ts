@@ -55,6 +55,9 @@ const enroll = (chain: Chain, args: object) =>
     args: { name: 'robot', keyType: 'p256', publicKey: other.compressed, kind: 'operator', ...args },
   }).code
 const retire = (chain: Chain, name: string) => chain.send('identity.retire', { from: 'maker', args: { name } }).code
+const limiting = () => new Chain(BUILT_IN_CONTRACTS, genesisOf({ contracts: { identity: '2.1.0' } }))
+const limit = (chain: Chain, name: string) =>
+  chain.send('identity.limit', { from: 'maker', args: { name, allow: [] } }).code
 const rotate = (chain: Chain, args: object, kind: 'admin' | 'operator' = 'admin') =>
   chain.send('identity.rotate', {
     from: 'maker',
@@ -217,6 +220,14 @@ const CASES: Readonly<Record<string, Case>> = {
     return rotate(chain, {})
   },
   'identity.rotate identity/not-yourself': (chain) => rotate(chain, { name: 'admin' }, 'operator'),
+  'identity.enroll identity/admin-unlimited': () => enroll(limiting(), { kind: 'admin', allow: [] }),
+  'identity.limit identity/admin-unlimited': () => limit(limiting(), 'admin'),
+  'identity.limit identity/unknown-member': () => limit(limiting(), 'nobody'),
+  'identity.limit identity/already-retired': () => {
+    const chain = limiting()
+    retire(chain, 'operator')
+    return limit(chain, 'operator')
+  },
   'identity.retire identity/unknown-member': (chain) => retire(chain, 'nobody'),
   'identity.retire identity/already-retired': (chain) => {
     retire(chain, 'operator')

@@ -27,6 +27,14 @@ export const IDENTITY: Repertoire = {
         return name !== 'admin' || admins === 1 ? { from: organization, args: { name } } : undefined
       },
     ],
+    limit: [
+      2,
+      (world) => {
+        const member = someMember(world)
+        const allow = world.pick([['*'], ['*'], [], ['logbook.*', 'identity.rotate']])
+        return member && { from: member.organization, args: { name: member.name, allow } }
+      },
+    ],
     rotate: [
       2,
       (world) => {

@@ -7,7 +7,7 @@ import { createRuntime } from '../../../contracts/built-in.ts'
 import { canonicalBytes } from '../../../contracts/engine/canonical.ts'
 import type { Json } from '../../../contracts/engine/contract.ts'
 import type { Execution } from '../../../contracts/engine/interface.ts'
-import { identity } from '../../../contracts/identity/index.ts'
+import { IDENTITY_VERSIONS } from '../../../contracts/identity/index.ts'
 import { PKI_VERSIONS } from '../../../contracts/pki/index.ts'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.ts'
 import { decodeTransaction, isRefused } from '../../../protocol/codec/transaction.ts'
@@ -55,7 +55,7 @@ export class DryRun {
     // Load only `identity` and `pki`, because the genesis may name other contracts that this program does not have.
     const contracts = genesis.contracts?.pki === undefined ? {} : { pki: genesis.contracts.pki }
     const runtime = createRuntime({
-      contracts: [identity, ...PKI_VERSIONS],
+      contracts: [...IDENTITY_VERSIONS, ...PKI_VERSIONS],
       suite: nativeSuite,
       genesis: { ...genesis, contracts },
     })
