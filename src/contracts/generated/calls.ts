@@ -642,12 +642,13 @@ export interface GovernanceQueries {
 
 /** Methods of the contract `identity`. */
 export interface IdentityMethods {
-  /** Enrolls a new member with a key in the caller's organization. Names and keys cannot be reused. */
+  /** Enrolls a new member with a key in the caller's organization. `allow` limits its calls. Names and keys cannot be reused. */
   enroll(args: {
     readonly kind: 'admin' | 'client' | 'operator'
     readonly keyType: 'ed25519' | 'p256'
     readonly publicKey: string
     readonly name: string
+    readonly allow?: readonly string[]
   }): {
     readonly organization: string
     readonly name: string
@@ -663,6 +664,13 @@ export interface IdentityMethods {
   rotate(args: { readonly keyType: 'ed25519' | 'p256'; readonly publicKey: string; readonly name: string }): {
     readonly organization: string
     readonly name: string
+  }
+
+  /** Replaces the calls that a member of the caller's organization may make. Each entry of `allow` is `CONTRACT.METHOD`, `CONTRACT.*`, or `*` for every call. An empty list makes the member read-only. An admin cannot be limited. */
+  limit(args: { readonly name: string; readonly allow: readonly string[] }): {
+    readonly organization: string
+    readonly name: string
+    readonly allow: readonly string[]
   }
 }
 

@@ -303,9 +303,9 @@ class Governance(_Calls[Submitted, Answered]):
 class Identity(_Calls[Submitted, Answered]):
     """Organizations, their roles, and the members and keys that act for them."""
 
-    def enroll(self, *, name: str, key_type: Literal["ed25519", "p256"], public_key: str, kind: Literal["admin", "operator", "client"], idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
-        """Enrolls a new member with a key in the caller's organization. Names and keys cannot be reused."""
-        return self._call("identity", "enroll", _given({"name": name, "keyType": key_type, "publicKey": public_key, "kind": kind}), idempotency_key, valid_until)
+    def enroll(self, *, name: str, key_type: Literal["ed25519", "p256"], public_key: str, kind: Literal["admin", "operator", "client"], allow: Sequence[str] | None = None, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
+        """Enrolls a new member with a key in the caller's organization. `allow` limits its calls. Names and keys cannot be reused."""
+        return self._call("identity", "enroll", _given({"name": name, "keyType": key_type, "publicKey": public_key, "kind": kind, "allow": allow}), idempotency_key, valid_until)
 
     def retire(self, *, name: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Permanently retires a member of the caller's organization. The last admin cannot be retired."""
@@ -314,6 +314,10 @@ class Identity(_Calls[Submitted, Answered]):
     def rotate(self, *, name: str, key_type: Literal["ed25519", "p256"], public_key: str, idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
         """Replaces a member's key. Admins can do this for anyone in their organization, other members only for themselves. The old key is retired permanently."""
         return self._call("identity", "rotate", _given({"name": name, "keyType": key_type, "publicKey": public_key}), idempotency_key, valid_until)
+
+    def limit(self, *, name: str, allow: Sequence[str], idempotency_key: str | None = None, valid_until: int | None = None) -> Submitted:
+        """Replaces the calls that a member of the caller's organization may make. Each entry of `allow` is `CONTRACT.METHOD`, `CONTRACT.*`, or `*` for every call. An empty list makes the member read-only. An admin cannot be limited."""
+        return self._call("identity", "limit", _given({"name": name, "allow": allow}), idempotency_key, valid_until)
 
     def organization(self, *, id: str, confirmed: bool = False, fresh: bool = False) -> Answered:
         """One organization with its roles."""
