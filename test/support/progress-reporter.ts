@@ -1,8 +1,9 @@
 import type { Reporter, TestModule, TestSpecification } from 'vitest/node'
 
 const EVERY_MS = 15_000
-/** Files that take longer are named, so that they can be shortened or moved to the campaigns. */
+/** Files and tests that take longer are named, so that they can be shortened or moved to the campaigns. */
 const LONG_FILE_MS = 60_000
+const LONG_TEST_MS = 30_000
 
 /** Prints a line of progress now and then, because the `minimal` reporter prints only failures. */
 export default class ProgressReporter implements Reporter {
@@ -36,6 +37,10 @@ export default class ProgressReporter implements Reporter {
     const { duration } = module.diagnostic()
     if (duration > LONG_FILE_MS)
       process.stdout.write(`${module.relativeModuleId} took ${Math.round(duration / 1_000)} s\n`)
+    for (const test of module.children.allTests()) {
+      const testMs = test.diagnostic()?.duration ?? 0
+      if (testMs > LONG_TEST_MS) process.stdout.write(`  ${Math.round(testMs / 1_000)} s: ${test.fullName}\n`)
+    }
   }
 
   /** Passes on why tests are skipped, once per reason. */
