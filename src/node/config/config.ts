@@ -11,6 +11,7 @@ import { parseFileJson } from '../../base/file-json.ts'
 import { fileText } from '../../base/file-text.ts'
 import { errorMessage } from '../../base/thrown.ts'
 import { parseTime } from '../../base/time-text.ts'
+import { ALLOWED_CALLS_MAX } from '../../contracts/identity/model.ts'
 import { httpPathProblem, PEER_ADDRESS, parsePeerAddress, webSocketAddress } from '../../net/peer-address.ts'
 import { readBounded, reasonOf, SETUP_FILE_BYTES_MAX } from '../../platform/bounded-file.ts'
 import { isFormat2, refuseFormat2 } from '../../protocol/codec/format-2.ts'
@@ -108,6 +109,11 @@ export interface NodeConfigFile {
     readonly name: string
     readonly tokenHash: string
     readonly requestsPerSecond?: number
+    /**
+     * The calls that the token may make: jobs (`reader`, `gateway`, `inspector`), `CONTRACT.METHOD`, `CONTRACT.*` or
+     * `*`. An empty list makes it read-only. By default, it may make every call.
+     */
+    readonly allow?: readonly string[]
   }[]
   /** Number of threads that verify client signatures and run contract tasks. With 0, both run on the event loop. */
   readonly verifyWorkers?: number
@@ -204,6 +210,7 @@ const ConfigSchema = Type.Object(
             name: Type.String({ pattern: '^[a-z0-9][a-z0-9._-]*$', maxLength: 64 }),
             tokenHash: Type.String({ pattern: '^[0-9a-f]{64}$' }),
             requestsPerSecond: Type.Optional(RequestsPerSecond),
+            allow: Type.Optional(Type.Array(Type.String(), { maxItems: ALLOWED_CALLS_MAX })),
           },
           Closed,
         ),
