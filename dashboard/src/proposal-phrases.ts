@@ -92,6 +92,10 @@ export const TRANSLATED_PHRASES: Readonly<Record<PhraseKey, readonly [string, st
     '{contract} würde von {newer} auf {version} zurückgehen, dem die späteren Prüfungen fehlen. Was diese Version annimmt, bleibt im Register',
     '{contract} voltaria de {newer} para {version}, que não tem as verificações posteriores. O que essa versão aceitar fica no registro',
   ],
+  limitsStay: [
+    'die Beschränkungen der Mitglieder blieben bestehen, und kein Administrator könnte sie ändern. Kehren Sie nicht zu Release 0.10.0 zurück, das sie ignoriert und abweichen würde',
+    'os limites dos membros continuariam valendo, e nenhum administrador poderia alterá-los. Não volte à versão 0.10.0, que os ignora e divergiria',
+  ],
   confirmUnknown: [
     'Diese Version kennt nicht alle Folgen des Vorschlags',
     'esta versão não conhece todos os efeitos da proposta',

@@ -87,7 +87,7 @@ function warningsOf(change: Change, proposer: string, facts: Facts | undefined):
     : [phrase('confirmKey', { proposer, organization })]
 }
 
-/** Returns a warning if a version is older than the one that runs, or than an approved one that would run before it. */
+/** Returns warnings if a version is older than the one that runs, or than an approved one that would run before it. */
 export function olderVersion(
   { contract, version, from }: Extract<Change, { readonly kind: 'contract' }>,
   facts: Facts | undefined,
@@ -95,7 +95,9 @@ export function olderVersion(
   const { version: running = version, pending = [] } = facts?.contracts.get(contract) ?? {}
   const earlier = pending.filter((it) => it.from < from).map((it) => it.version)
   const newer = [running, ...earlier].find((it) => compareVersions(it, version) > 0)
-  return newer === undefined ? [] : [phrase('olderVersion', { contract, version, newer })]
+  if (newer === undefined) return []
+  const limits = contract === 'identity' && version === '2.0.0' ? [phrase('limitsStay')] : []
+  return [phrase('olderVersion', { contract, version, newer }), ...limits]
 }
 
 /**

@@ -56,6 +56,8 @@ export const PHRASES = {
   fewerFaults: 'the network would tolerate {f} faulty {f|replica|replicas} of {n}, instead of {fBefore} of {nBefore}',
   olderVersion:
     '{contract} would go back from {newer} to {version}, which lacks the later checks. What it accepts meanwhile stays on the ledger',
+  limitsStay:
+    "members' limits would stay, and no admin could change them. Do not go back to release 0.10.0, which ignores them and would diverge",
   confirmUnknown: 'this release cannot tell all that the proposal would do',
 } as const
 

@@ -1,3 +1,4 @@
+import { EVERY_CALL } from '../../contracts/identity/model.ts'
 import { type NodeConfig, readStoredConfig, withDefaults } from '../../node/config/index.ts'
 import { command, group } from '../command.ts'
 import { defaultConfig } from '../network.ts'
@@ -19,8 +20,8 @@ const show = command('show')
   .addHelpText(
     'after',
     `
-Secrets are never shown: of keys and passphrases only the path, of clients only name and rate limit. A value of null
-means none, or no limit.`,
+Secrets are never shown: of keys and passphrases only the path, of clients only name, rights and rate limit. A value of
+null means none, or no limit.`,
   )
   .action((options) => {
     const settings = settingsOf(readStoredConfig(options.config ?? defaultConfig()))
@@ -34,7 +35,7 @@ means none, or no limit.`,
 
 function settingsOf(config: NodeConfig): readonly Setting[] {
   const { api, clients, ...settings } = withDefaults(config)
-  const shown = clients.map(({ tokenHash: _, ...client }) => client)
+  const shown = clients.map(({ tokenHash: _, ...client }) => ({ ...client, allow: client.allow ?? [EVERY_CALL] }))
   const { ETALON_PASSPHRASE_FILE: passphraseFile } = process.env
   return [
     ...settingsIn({ ...settings, clients: shown }, config),

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { publicPart } from '../../apps/operations/index.ts'
 import { toHex, utf8 } from '../../base/bytes.ts'
+import { callsOf, rightsText } from '../../contracts/identity/model.ts'
 import { type MemberKey, readMemberKey } from '../../entries/client.ts'
 import { generateMemberKey, tokenHash } from '../../node/config/index.ts'
 import {
@@ -14,6 +15,7 @@ import {
 import { refuseExisting, writeNewJson } from '../../platform/new-file.ts'
 import { takeoverStatement } from '../../protocol/codec/key-statement.ts'
 import { command, group, reading } from '../command.ts'
+import { ALLOW, readAllow } from '../options/allow.ts'
 import { checkName } from '../options/names.ts'
 import { printResult, say } from '../output.ts'
 import { votingKey, votingKeyText } from '../submit/voting-key.ts'
@@ -64,6 +66,7 @@ export const memberKey = command('member')
     say(
       `an admin of ${organization} can enroll the member with: etalon org enroll ${name} --public ${file} --kind operator --key ADMIN-KEY`,
     )
+    say('to give it only the rights that it needs, add --allow with reader, gateway, inspector or a list of calls')
     if (options.public === undefined) say('to write the public part to a file, use `etalon keys show --public`')
   })
 
@@ -118,18 +121,22 @@ export const token = command('token')
   .description("create a client's bearer token, and its entry for the replica's config")
   .option('--name <name>', 'name of the client', 'client')
   .option('--out <file>', 'write the token to a file instead of showing it')
+  .option(...ALLOW)
   .action((options) => {
     checkName('--name', options.name)
     const { name, out } = options
+    const allow = readAllow(options.allow)
     const secret = toHex(randomBytes(24))
     if (out !== undefined) writeSecretText(out, `${secret}\n`)
-    const client = { name, tokenHash: tokenHash(secret) }
+    const client = { name, tokenHash: tokenHash(secret), ...(allow && { allow }) }
     const shown: readonly (readonly [string, string])[] = [
       out === undefined ? ['token', secret] : ['file', out],
       ['config', JSON.stringify(client)],
     ]
     const result = out === undefined ? { ...client, token: secret } : { ...client, file: out }
     printResult(options.json, result, card(`bearer token for client ${name}`, shown))
+    const hint = allow === undefined ? ' that needs no signature; limit them with --allow' : ''
+    say(`rights at the replica: ${rightsText(callsOf(allow))}${hint}`)
     say("add the config entry to the replica's `clients`, send the replica SIGHUP, and give the token to the client")
   })
 

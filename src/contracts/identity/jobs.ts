@@ -1,3 +1,4 @@
+import type { Member } from '../../protocol/types/index.ts'
 import { storedRights } from '../engine/rights.ts'
 
 /**
@@ -39,3 +40,7 @@ export function rightsText(calls: readonly string[] | undefined): string {
   const job = jobOf(calls)
   return job === undefined ? calls.join(', ') : `the calls of ${job === 'inspector' ? 'an' : 'a'} ${job}`
 }
+
+/** Describes in English what a member may call, within the roles of its organization. */
+export const memberRightsText = (kind: Member['kind'], calls: readonly string[] | undefined): string =>
+  calls === undefined && kind !== 'admin' ? "every call except an admin's" : rightsText(calls)

@@ -2,7 +2,7 @@
 
 export { ALLOWED_CALLS_MAX, AllowedCall, allows, EVERY_CALL } from '../engine/rights.ts'
 export { memberEntries, organizationEntries } from './entries.ts'
-export { callsOf, isJob, JOBS, jobOf, rightsText } from './jobs.ts'
+export { callsOf, isJob, JOBS, jobOf, memberRightsText, rightsText } from './jobs.ts'
 export { keyProblem } from './keys.ts'
 export {
   IDENTITY,

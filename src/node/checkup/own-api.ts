@@ -1,5 +1,5 @@
-import { get as getPlain, type IncomingMessage } from 'node:http'
-import { get as getSecure } from 'node:https'
+import { type IncomingMessage, request as requestPlain } from 'node:http'
+import { request as requestSecure } from 'node:https'
 import { buffer, json } from 'node:stream/consumers'
 import { nativeSuite } from '../../base/crypto/native.ts'
 import { hostAndPort } from '../../net/host-and-port.ts'
@@ -23,7 +23,7 @@ export async function ownStatus(config: NodeConfig): Promise<NodeStatus | 'busy'
   const { genesisDocument, replica } = config
   for (const url of ownUrls(config)) {
     try {
-      const response = await get(`${url}/v1/status`)
+      const response = await send(`${url}/v1/status`)
       const status = (await json(response)) as NodeStatus
       if (response.statusCode === 429) return 'busy'
       if (status.replica === replica && status.network === genesisDocument.network) return status
@@ -34,12 +34,23 @@ export async function ownStatus(config: NodeConfig): Promise<NodeStatus | 'busy'
   return undefined
 }
 
+/** Returns the status of the replica that uses a data folder, if it is running. This needs no config. */
+export async function statusAtFolder(data: string): Promise<NodeStatus | undefined> {
+  try {
+    const url = readRunNote(data)?.url
+    return url === undefined ? undefined : ((await json(await send(`${url}/v1/status`))) as NodeStatus)
+  } catch {
+    // No replica answers there.
+    return undefined
+  }
+}
+
 /** Returns the voters of the latest view that the running replica knows. Falls back to the genesis view. */
 export async function ownVoters(config: NodeConfig): Promise<readonly ReplicaInfo[]> {
   let view = { id: 0, replicas: config.genesisDocument.replicas }
   for (const url of ownUrls(config)) {
     for (;;) {
-      const page = get(`${url}/v1/views?after=${view.id}`)
+      const page = send(`${url}/v1/views?after=${view.id}`)
         .then(buffer)
         .then((bytes) => readViewsPage(nativeSuite.sha256, bytes, undefined))
       const next = (await page.catch(() => undefined))?.links.at(-1)?.view
@@ -48,6 +59,17 @@ export async function ownVoters(config: NodeConfig): Promise<readonly ReplicaInf
     }
   }
   return view.replicas
+}
+
+/** Runs a query on the running replica, without a credential. Returns `undefined` if it is refused or fails. */
+export async function ownQuery(config: NodeConfig, contract: string, name: string, args: object): Promise<unknown> {
+  for (const url of ownUrls(config)) {
+    const answer = await send(`${url}/v1/query/${contract}/${name}`, JSON.stringify(args))
+      .then(json)
+      .catch(() => undefined)
+    if (answer !== undefined) return (answer as { readonly value?: unknown } | null)?.value
+  }
+  return undefined
 }
 
 /**
@@ -61,13 +83,16 @@ function ownUrls({ api, data }: NodeConfig): readonly string[] {
 }
 
 /**
- * Sends a GET request without verifying the certificate, which is issued for a public name, possibly by a private CA.
- * This is safe because the request contains no secrets.
+ * Sends a GET request, or a POST if there is a JSON body. It does not verify the certificate, which is issued for a
+ * public name, possibly by a private CA. This is safe because the request contains no secrets.
  */
-function get(url: string): Promise<IncomingMessage> {
+function send(url: string, body?: string): Promise<IncomingMessage> {
   const options = { agent: false, rejectUnauthorized: false, signal: AbortSignal.timeout(OWN_STATUS_MS_MAX) }
   return new Promise((resolve, reject) => {
-    const send = url.startsWith('https:') ? getSecure : getPlain
-    send(url, options, resolve).on('error', reject)
+    const request = url.startsWith('https:') ? requestSecure : requestPlain
+    const post = body === undefined ? {} : { method: 'POST', headers: { 'content-type': 'application/json' } }
+    request(url, { ...options, ...post }, resolve)
+      .on('error', reject)
+      .end(body)
   })
 }

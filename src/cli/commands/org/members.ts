@@ -1,9 +1,12 @@
-import { readMemberPart } from '../../../apps/operations/index.ts'
+import { readMemberPart, runsVersion } from '../../../apps/operations/index.ts'
+import { EtalonError } from '../../../base/errors.ts'
+import { callsOf, EVERY_CALL, memberRightsText } from '../../../contracts/identity/model.ts'
 import type { Member } from '../../../protocol/types/index.ts'
 import { type SubmitOptions, submitting } from '../../command.ts'
 import { YES } from '../../confirm.ts'
-import { usage } from '../../output.ts'
-import { submitCall } from '../../submit/submit-call.ts'
+import { ALLOW, readAllow } from '../../options/allow.ts'
+import { say, usage } from '../../output.ts'
+import { readerOf, submitCall } from '../../submit/submit-call.ts'
 import { submitterOf } from '../../submit/submitter.ts'
 import { checkNewKey } from './new-key-check.ts'
 
@@ -12,15 +15,61 @@ import { checkNewKey } from './new-key-check.ts'
 const KINDS: readonly Member['kind'][] = ['admin', 'operator', 'client']
 
 export const enroll = submitting('enroll')
-  .description('enroll a member of your organization; signed by an admin')
+  .description('enroll a member of your organization, or change its limits; signed by an admin')
   .argument('<name>', 'member name; it can never be reused')
-  .requiredOption('--public <file>', 'public part of the key, written by `etalon keys member --public`')
-  .requiredOption('--kind <kind>', 'admin, operator or client')
+  .option('--public <file>', "a new member's public key, written by `etalon keys member --public`")
+  .option('--kind <kind>', "a new member's kind: admin, operator or client")
+  .option(...ALLOW)
+  .addHelpText(
+    'after',
+    `
+A new member needs --public and --kind, and has no limits unless you add --allow. With only --allow, the command
+replaces the limits of an existing member. Every member can read everything.`,
+  )
   .action(async (name, options) => {
-    const kind = KINDS.find((known) => known === options.kind)
-    if (kind === undefined) throw usage(`invalid --kind "${options.kind}"`, `The kinds are: ${KINDS.join(', ')}.`)
-    await submitCall('identity', 'enroll', { name, ...newKey(name, options), kind }, options)
+    const allow = readAllow(options.allow)
+    const { public: file, kind } = options
+    if (file !== undefined && kind !== undefined) return await add(name, kind, allow, { ...options, public: file })
+    if (file === undefined && kind === undefined && allow !== undefined) return await limit(name, allow, options)
+    throw usage(
+      `${file === undefined ? '--public' : '--kind'} is missing`,
+      "A new member needs --public and --kind. To change an existing member's limits, pass only --allow.",
+    )
   })
+
+async function add(
+  name: string,
+  kindName: string,
+  allow: readonly string[] | undefined,
+  options: SubmitOptions & { readonly public: string },
+): Promise<void> {
+  const kind = KINDS.find((known) => known === kindName)
+  if (kind === undefined) throw usage(`invalid --kind "${kindName}"`, `The kinds are: ${KINDS.join(', ')}.`)
+  const calls = callsOf(allow)
+  if (kind === 'admin' && calls !== undefined) throw usage('an admin cannot be limited', 'Use --kind operator.')
+  const key = newKey(name, options)
+  if (calls !== undefined) await demandLimits(options, 'Nobody was enrolled.')
+  await submitCall('identity', 'enroll', { name, ...key, kind, ...(calls && { allow: calls }) }, options)
+  const hint = kind !== 'admin' && allow === undefined ? `; limit them with \`etalon org enroll ${name} --allow\`` : ''
+  say(`rights of ${name}: ${memberRightsText(kind, calls)}${hint}`)
+}
+
+async function limit(name: string, allow: readonly string[], options: SubmitOptions): Promise<void> {
+  const calls = callsOf(allow)
+  await demandLimits(options, 'Nothing was changed.')
+  await submitCall('identity', 'limit', { name, allow: calls ?? [EVERY_CALL] }, options)
+  say(`rights of ${name}: ${memberRightsText('operator', calls)}`)
+}
+
+/** Checks the version first, because an older one would only report invalid arguments or an unknown method. */
+async function demandLimits(options: SubmitOptions, outcome: string): Promise<void> {
+  if (await runsVersion(readerOf(options, submitterOf(options)), 'identity', '2.1.0')) return
+  throw EtalonError.reported(
+    'runtime/invalid-arguments',
+    '--allow needs identity 2.1.0, but the network runs an older version',
+    `Have the network's organizations switch, as docs/how-to/upgrade.md describes. Until then, only tokens can be limited. ${outcome}`,
+  )
+}
 
 export const rotate = submitting('rotate')
   .description("replace a member's key; signed by an admin, or by the member's old key")

@@ -2,7 +2,12 @@ import { allPages, membersOf, observersOf, replicasOf, resolveDid } from '../../
 import { toHex } from '../../../base/bytes.ts'
 import { timeText } from '../../../base/time-text.ts'
 import type { AuditEntry } from '../../../contracts/engine/audit.ts'
-import type { MemberRecord, OrganizationRecord } from '../../../contracts/identity/model.ts'
+import {
+  callsOf,
+  type MemberRecord,
+  memberRightsText,
+  type OrganizationRecord,
+} from '../../../contracts/identity/model.ts'
 import type { EtalonClient } from '../../../entries/client.ts'
 import { reading } from '../../command.ts'
 import { printResult, say, usage } from '../../output.ts'
@@ -39,7 +44,7 @@ export const list = reading('list')
 export const show = reading('show')
   .description('show an organization')
   .argument('<organization>', 'organization id')
-  .option('--members', 'also show its members, including retired ones')
+  .option('--members', 'also show its members and their rights, including retired ones')
   .action(async (id, options) => {
     const client = readerOf(options)
     const organization = await client.query('identity', 'organization', { id })
@@ -64,13 +69,14 @@ const withReplica = (organization: OrganizationRecord, replicas: ReadonlyMap<str
 })
 
 function membersText(members: readonly MemberRecord[]): string {
-  const rows = members.map(({ name, kind, keyType, publicKey, retired }) => [
+  const rows = members.map(({ name, kind, keyType, publicKey, retired, allow }) => [
     name,
     kind,
     `${keyType} ${publicKey}`,
     retired === null ? 'active' : `retired at height ${retired.height}`,
+    retired === null ? memberRightsText(kind, allow) : 'none',
   ])
-  return columns([['member', 'kind', 'key', 'status'], ...rows])
+  return columns([['member', 'kind', 'key', 'status', 'rights'], ...rows])
 }
 
 /** Describes an organization's expulsion or pending takeover, if any. */
@@ -119,8 +125,16 @@ const auditRow = ({ height, timeMs, organization, member, event, data }: AuditEn
   timeText(timeMs),
   `${organization}/${member}`,
   event,
-  dataText(organization, member, data),
+  [dataText(organization, member, data), ...grantedRights(event, data)].join(', '),
 ]
+
+/** Describes the rights that an event grants. They are never truncated. */
+function grantedRights(event: string, data: AuditEntry['data']): readonly string[] {
+  if (event !== 'identity/enrolled' && event !== 'identity/limited') return []
+  const { kind = 'operator', allow, previous } = data as Partial<MemberRecord> & { previous?: readonly string[] }
+  const text = (calls: readonly string[] | undefined): string => memberRightsText(kind, callsOf(calls))
+  return [`rights: ${previous === undefined ? '' : `${text(previous)} → `}${text(allow)}`]
+}
 
 /** Displayed values are truncated to this many characters. */
 const VALUE_LENGTH_MAX = 24
