@@ -25,6 +25,7 @@ import {
   rotationStatement,
   timedRecordStatement,
 } from '../../../src/entries/client.ts'
+import { generateMemberKey } from '../../../src/node/config/index.ts'
 import { createSigner } from '../../../src/node/keys/signer.ts'
 import { eventually, WAIT_MS_MAX } from '../../support/eventually.ts'
 import type { RealNetwork } from '../../support/real-network.ts'
@@ -114,6 +115,9 @@ export async function populate(network: RealNetwork): Promise<void> {
   const inspection = { ...pump, passed: false, note: 'mistaken' }
   const { height } = await clientOf('utility').submit('fuel', 'inspectStation', inspection)
   await submit('utility', 'fuel', 'withdrawInspection', { ...pump, height, reason: 'another pump' })
+  const { keyType, publicKey } = generateMemberKey('utility', 'viewer')
+  await submit('utility', 'identity', 'enroll', { name: 'viewer', keyType, publicKey, kind: 'client', allow: [] })
+  await submit('utility', 'identity', 'limit', { name: 'viewer', allow: ['pki.anchor'] })
 }
 
 async function register(submit: Submit): Promise<void> {

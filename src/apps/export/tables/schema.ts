@@ -1,6 +1,7 @@
 import type { Table } from './columns.ts'
 import { CHAIN } from './groups/chain.ts'
 import { FUEL } from './groups/fuel.ts'
+import { IDENTITY } from './groups/identity.ts'
 import { LOGBOOK } from './groups/logbook.ts'
 import { DEVICES, INSTRUMENT_CHECKS, MEASURING, PROGRAMS, RETIREMENTS, SIGNED_MEASURING } from './groups/measuring.ts'
 import { APPROVALS, LEGAL_LIFE, PKI } from './groups/pki.ts'
@@ -37,6 +38,7 @@ const ALL = {
   ...APPROVALS,
   ...RETIREMENTS,
   ...REGISTER,
+  ...IDENTITY,
 }
 
 export type TableName = keyof typeof ALL

@@ -86,6 +86,15 @@ describe('the tables exported from a network', () => {
     expect(await csv.tables()).toEqual(tables)
   })
 
+  it('record what each member may call', async () => {
+    const sql = `SELECT change, CAST(allowed_calls AS text) AS calls, member FROM member_changes
+      WHERE name = 'viewer' ORDER BY height`
+    expect(await csv.query(sql)).toEqual([
+      ['enrolled', '[]', 'admin'],
+      ['limited', '["pki.anchor"]', 'admin'],
+    ])
+  })
+
   it('give the expected results for the five example queries in the SQL guide', async () => {
     expect(questions()).toHaveLength(5)
     for (const database of [parquet, csv]) {
@@ -309,6 +318,7 @@ describe('the tables exported from a network', () => {
     'measuring_retired_parameters',
     ...['register', 'inspections', 'repairs', 'withdrawals', 'cases', 'statuses'].map((it) => `instrument_${it}`),
     'repairer_licences',
+    'member_changes',
   ]
   const CHECK_TABLES = ['calibration_counters', 'findings']
   const DEVICE_TABLES = ['profiles', 'device_parameters', 'calibrations', 'result_details', ...CHECK_TABLES]
