@@ -19,6 +19,7 @@ import { ProposalPage } from './pages/proposal.tsx'
 import { SearchPage } from './pages/search.tsx'
 import { StatePage } from './pages/state.tsx'
 import { TransactionPage } from './pages/transaction.tsx'
+import { Members } from './parts/members.tsx'
 import { Verdict } from './parts/verdict.tsx'
 import { t } from './texts.ts'
 
@@ -42,7 +43,7 @@ export const PAGES: Readonly<Record<LaterPage, (live: Live, argument: string) =>
   governance: (live, id) => (id === '' ? <GovernancePage live={live} /> : <ProposalPage id={id} live={live} />),
   search: (_, text) => <SearchPage text={text.trim()} />,
   state: (_, key) => <StatePage stateKey={key} />,
-  organizations: () => <OrganizationsPage />,
+  organizations: (_, id) => (id === '' ? <OrganizationsPage /> : <Members organization={id} />),
   contracts: (_, name) => <ContractsPage contract={name} />,
   api: () => <ApiPage />,
 }

@@ -7,7 +7,7 @@ import { type Column, Table } from '../parts/table.tsx'
 import { t } from '../texts.ts'
 
 const COLUMNS: readonly Column<OrganizationRecord>[] = [
-  { title: t('organization'), cell: ({ name }) => name },
+  { title: t('organization'), cell: ({ id, name }) => <a href={`#/organizations/${id}`}>{name}</a> },
   { title: t('id'), cell: ({ id }) => id },
   { title: t('roles'), cell: ({ roles }) => roles.join(', ') || '–' },
   { title: t('admins'), cell: ({ admins }) => admins },
