@@ -39,7 +39,7 @@ x-gateway: &gateway
     - gateway
     # The database has no certificate, and only this project's containers can reach it.
     - --data=postgres://etalon@postgres/etalon?sslmode=disable
-    - --key=admin.key.json
+    - --key=member.key.json
     - --host=0.0.0.0
     - --operator-token-file=operator.token
     - --sender-token-file=sender.token
@@ -88,7 +88,7 @@ services:
   gateway-2:
     <<: *gateway
     ports: ["127.0.0.1:8101:8100"]
-  # Fills the volume of the gateways, so that they need not see the keys of the replica.
+  # Fills the volume of the gateways, so that they need not see the keys of the replica or of its admin.
   gateway-files:
     <<: *container
     profiles: [gateways]
@@ -98,8 +98,14 @@ services:
       - sh
       - -euc
       - |
-        for file in genesis.json admin.key.json; do [ -s $$file ] || cp ../utility/$$file .; done
+        [ -s genesis.json ] || cp ../utility/genesis.json .
+        [ -e member.key.json ] || etalon keys member --organization utility --name gateway --out member.key.json --public member.json
+        etalon org did utility:gateway --key member.key.json > /dev/null 2>&1 ||
+          etalon org enroll gateway --public member.json --kind client --allow gateway --key ../utility/admin.key.json
         for name in operator sender database; do [ -e $$name.token ] || etalon keys token --out $$name.token; done
+    environment:
+      ETALON_GENESIS: /var/lib/etalon/genesis.json
+      ETALON_URL: *urls
     volumes: ["gateway:/var/lib/etalon", "utility:/var/lib/utility:ro"]
     healthcheck: { disable: true }
   postgres:

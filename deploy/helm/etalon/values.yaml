@@ -70,6 +70,7 @@ gateway:
   # these replicas.
   urls: []
   # Name of an existing Secret with the entries member.key.json, operator.token and sender.token.
+  # Enroll the member with `--allow gateway`, and never use an admin's key.
   # All its entries are files in /etc/etalon/gateway, so `args` and `env` can name further ones.
   secret: ""
   database:

@@ -1,13 +1,15 @@
 import { execFile, execFileSync, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { promisify } from 'node:util'
 import { expect, it, onTestFinished } from 'vitest'
 import { parse } from 'yaml'
+import { JOBS } from '../../../src/contracts/identity/model.ts'
 import { readConfig } from '../../../src/node/config/config.ts'
 import { readSecretText } from '../../../src/node/keys/keystore.ts'
 import { BUILT, temporaryFolder } from '../../cli/support.ts'
-import { soleNode } from '../../support/real-network.ts'
+import { RealNetwork, soleNode } from '../../support/real-network.ts'
 
 const at = temporaryFolder()
 
@@ -22,7 +24,7 @@ it("the services in compose.yaml create one shared network and the gateways' sec
   const text = readFileSync('compose.yaml', 'utf8').replaceAll('$$', '$')
   const all = parse(text, { merge: true }).services as Record<string, Service>
   const services = Object.fromEntries(Object.entries(all).filter(([, { profiles }]) => profiles === undefined))
-  for (const name of ['bin', 'founders', 'gateway', ...Object.keys(services)]) mkdirSync(at(name))
+  for (const name of ['bin', 'founders', ...Object.keys(services)]) mkdirSync(at(name))
   // The replicas need the ports and names of containers, so they do not start here.
   const program = `#!/bin/sh\n[ "$1" = start ] || exec '${process.execPath}' '${BUILT}' "$@"\n`
   writeFileSync(at('bin', 'etalon'), program, { mode: 0o755 })
@@ -48,21 +50,32 @@ it("the services in compose.yaml create one shared network and the gateways' sec
   )
   expect(await up()).toEqual(configs)
 
-  const run = (name: string): string => {
+  // Enrolling the gateways' member needs a running network, so one stands in for that of the containers.
+  const network = await RealNetwork.start(1, { folder: at('up'), organizations: 4 })
+  onTestFinished(() => network.stop())
+  copyFileSync(network.genesisPath, at('up', 'utility', 'genesis.json'))
+  const volume = (...path: string[]): string => at('up', 'gateway', ...path)
+  mkdirSync(volume())
+  const run = async (name: string): Promise<string> => {
     const {
       entrypoint: [shell, ...args],
       command = [],
     } = all[name] as Service
-    const env = { PATH: `${at('bin')}:${process.env.PATH}` }
-    return execFileSync(shell, [...args, ...command], { cwd: at('gateway'), env, encoding: 'utf8', stdio: 'pipe' })
+    const addresses = { ETALON_URL: network.node(0).url, ETALON_GENESIS: volume('genesis.json') }
+    const env = { PATH: `${at('bin')}:${process.env.PATH}`, HOME: volume(), ...addresses }
+    return (await promisify(execFile)(shell, [...args, ...command], { cwd: volume(), env })).stdout
   }
-  run('gateway-files')
-  const password = readSecretText(at('gateway', 'database.token')).trim()
-  run('gateway-files')
+  await run('gateway-files')
+  const password = readSecretText(volume('database.token')).trim()
+  await run('gateway-files')
+  const member = await network.client(0, 3).query('identity', 'member', { organization: 'utility', name: 'gateway' })
+  const { publicKey } = JSON.parse(readFileSync(volume('member.key.json'), 'utf8'))
+  expect(member).toMatchObject({ publicKey, allow: JOBS.gateway })
+  expect(existsSync(volume('admin.key.json'))).toBe(false)
   writeFileSync(at('bin', 'etalon'), '#!/bin/sh\necho "$PGPASSWORD" "$@"\n')
-  const started = run('gateway-1')
+  const started = await run('gateway-1')
   expect(started).toContain(`${password} gateway --data=postgres://`)
-  const secrets = started.match(/(?<=(key|file)=)\S+/g)?.map((file) => readSecretText(at('gateway', file)))
+  const secrets = started.match(/(?<=(key|file)=)\S+/g)?.map((file) => readSecretText(volume(file)))
   expect(new Set(secrets).size).toBe(3)
 })
 
