@@ -492,6 +492,40 @@ tests:
             exp_annotations:
               summary: "Proposal 7 awaits the vote of nmi until 2027-01-15 08:00:00 +0000 UTC. Read it with `etalon org proposals --open`."
       - { eval_time: 3m, alertname: EtalonVoteAwaited, exp_alerts: [] }
+  - name: a burst of refused credentials, but not a few, nor the SDK's unsigned first reads
+    interval: 1m
+    input_series:
+      - { series: 'etalon_credentials_refused_total{instance="a",code="api/unauthorized"}', values: "0x5 19x9" }
+      - { series: 'etalon_credentials_refused_total{instance="a",code="identity/unknown-key"}', values: "0x5 18x9" }
+      - { series: 'etalon_credentials_missing_total{instance="a"}', values: "0x15" }
+      - { series: 'etalon_credentials_refused_total{instance="b",code="api/unauthorized"}', values: "0+102x15" }
+      - { series: 'etalon_credentials_missing_total{instance="b"}', values: "0+100x15" }
+      - { series: 'etalon_gateway_credentials_refused_total{instance="c",code="gateway/unauthorized"}', values: "0x5 37x9" }
+      - { series: 'etalon_gateway_credentials_refused_total{instance="d",code="gateway/unauthorized"}', values: "0+2x15" }
+      - { series: 'etalon_access_log_dropped_total{instance="a"}', values: "0x5 1x9" }
+      - { series: 'etalon_gateway_access_log_dropped_total{instance="c"}', values: "0x5 1x9" }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: EtalonCredentialsRefused, exp_alerts: [] }
+      - eval_time: 7m
+        alertname: EtalonCredentialsRefused
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations:
+              summary: "The replica at a refused more than 20 credentials in five minutes. Its log names the addresses."
+      - eval_time: 7m
+        alertname: EtalonGatewayCredentialsRefused
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: c }
+            exp_annotations:
+              summary: "The gateway at c refused more than 20 credentials in five minutes. Its log names the addresses."
+      - eval_time: 7m
+        alertname: EtalonAccessLogIncomplete
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations: { summary: "The access log at a is losing lines. The main log says why." }
+          - exp_labels: { severity: warning, instance: c }
+            exp_annotations: { summary: "The access log at c is losing lines. The main log says why." }
+      - { eval_time: 13m, alertname: EtalonCredentialsRefused, exp_alerts: [] }
   - name: an organization is about to get a new admin
     interval: 30s
     input_series:

@@ -238,8 +238,26 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has proof that a replica violated the protocol ({{ $labels.kind }}). See GET /v1/evidence."
   # docs/how-to/run-a-gateway.md explains these.
+      # Requests without a credential are routine: the SDK signs a read only after a replica has refused it unsigned.
+      - alert: EtalonCredentialsRefused
+        expr: >
+          sum without (code) (increase(etalon_credentials_refused_total[5m]))
+          - increase(etalon_credentials_missing_total[5m]) > 20
+        labels: { severity: warning }
+        annotations:
+          summary: "The replica at {{ $labels.instance }} refused more than 20 credentials in five minutes. Its log names the addresses."
+      - alert: EtalonAccessLogIncomplete
+        expr: increase(etalon_access_log_dropped_total[5m]) > 0 or increase(etalon_gateway_access_log_dropped_total[5m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "The access log at {{ $labels.instance }} is losing lines. The main log says why."
   - name: etalon-gateway
     rules:
+      - alert: EtalonGatewayCredentialsRefused
+        expr: sum without (code) (increase(etalon_gateway_credentials_refused_total[5m])) > 20
+        labels: { severity: warning }
+        annotations:
+          summary: "The gateway at {{ $labels.instance }} refused more than 20 credentials in five minutes. Its log names the addresses."
       - alert: EtalonGatewayFailing
         expr: etalon_gateway_failing == 1
         for: 2m

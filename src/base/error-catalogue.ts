@@ -194,6 +194,10 @@ export const ERROR_GROUPS = {
         remedy:
           'Set ETALON_PASSPHRASE_FILE to a file that contains it, or pass the systemd credential `etalon-passphrase`.',
       },
+      'keys/short-passphrase': {
+        title: 'The new passphrase is too short',
+        remedy: 'Choose one with at least 12 characters, such as five random words.',
+      },
       'keys/wrong-passphrase': {
         title: 'The passphrase is wrong for this key file',
         remedy: 'Check the passphrase. Without it, the keys are lost: restore a backup, or create new ones.',
@@ -1000,6 +1004,11 @@ export const ERROR_GROUPS = {
         status: 429,
         title: 'The client is sending too many requests',
         remedy: 'Wait as long as `retry-after` says. Use the streaming channel or batches for many transactions.',
+      },
+      'api/bad-access-log': {
+        title: 'The access log cannot be opened',
+        remedy:
+          'Check `api.accessLog` or --access-log. Its folder must exist, and the service must be able to write there.',
       },
       'api/bad-certificate': {
         title: "The API's certificate or key cannot be used",

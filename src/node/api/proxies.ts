@@ -8,11 +8,14 @@ export class TrustedProxies {
   readonly isEmpty: boolean
   readonly includes: (address: string) => boolean
 
-  /** @throws EtalonError `config/invalid` */
-  constructor(proxies: readonly string[] = []) {
+  /**
+   * @param setting where the list comes from, for the error message
+   * @throws EtalonError `config/invalid`
+   */
+  constructor(proxies: readonly string[] = [], setting = 'api.trustedProxies') {
     const wrong = proxies.find((it) => !isRange(it))
     if (wrong !== undefined) {
-      throw new EtalonError('config/invalid', `api.trustedProxies: ${wrong} is neither an IP address nor a range`, {
+      throw new EtalonError('config/invalid', `${setting}: ${wrong} is neither an IP address nor a range`, {
         remedy: 'Write the address of the proxy, such as 127.0.0.1, or a range, such as 10.0.0.0/8.',
       })
     }

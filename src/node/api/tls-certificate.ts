@@ -3,6 +3,19 @@ import { readFileSync } from 'node:fs'
 import { createSecureContext, type SecureContextOptions } from 'node:tls'
 import { EtalonError } from '../../base/errors.ts'
 import { errorMessage } from '../../base/thrown.ts'
+import type { Logger } from '../../protocol/ports.ts'
+
+/**
+ * What every HTTPS listener offers: only suites with forward secrecy and authenticated encryption. Links between
+ * replicas require TLS 1.3, which has no others.
+ */
+const TLS_POLICY = {
+  minVersion: 'TLSv1.2',
+  ciphers: [
+    ...['TLS_AES_256_GCM_SHA384', 'TLS_CHACHA20_POLY1305_SHA256', 'TLS_AES_128_GCM_SHA256'],
+    ...['ECDHE+AESGCM', 'ECDHE+CHACHA20'],
+  ].join(':'),
+} as const
 
 /** Paths of the PEM files for TLS. */
 export interface TlsFiles {
@@ -23,13 +36,15 @@ interface Loaded extends SecureContextOptions {
 export class TlsCertificate {
   readonly #files: TlsFiles
   readonly #onProblem: (why: string) => void
+  readonly #onRenewed: (() => void) | undefined
   #inUse: Loaded
   #problem: string | undefined
 
   /** @throws EtalonError `api/bad-certificate` */
-  constructor(files: TlsFiles, onProblem: (why: string) => void) {
+  constructor(files: TlsFiles, onProblem: (why: string) => void, onRenewed?: () => void) {
     this.#files = files
     this.#onProblem = onProblem
+    this.#onRenewed = onRenewed
     this.#inUse = this.#load()
   }
 
@@ -58,7 +73,9 @@ export class TlsCertificate {
       if (message !== this.#problem) this.#onProblem(message)
       this.#problem = message
     }
-    return this.#inUse !== before
+    if (this.#inUse === before) return false
+    this.#onRenewed?.()
+    return true
   }
 
   /**
@@ -71,7 +88,7 @@ export class TlsCertificate {
       const [cert, key] = [readFileSync(files.certificate, 'utf8'), readFileSync(files.key, 'utf8')]
       if (cert === known?.cert && key === known.key) return known
       if (cert === '' || key === '') throw new Error('a file is empty')
-      const loaded = { cert, key, minVersion: 'TLSv1.2' } as const
+      const loaded = { cert, key, ...TLS_POLICY }
       // This throws if the key does not match the certificate, for example when only one of the files has been replaced
       // so far.
       createSecureContext(loaded)
@@ -82,3 +99,14 @@ export class TlsCertificate {
     }
   }
 }
+
+/**
+ * Loads a listener's certificate, and logs each later reload or failure.
+ * @throws EtalonError `api/bad-certificate`
+ */
+export const loggingCertificate = (files: TlsFiles, logger: Logger): TlsCertificate =>
+  new TlsCertificate(
+    files,
+    (problem) => logger.warn({ problem }, 'the old certificate stays in use'),
+    () => logger.info({ file: files.certificate }, 'reloaded the certificate'),
+  )

@@ -61,6 +61,7 @@ export function withDefaults({ genesisDocument, ...config }: NodeConfig) {
       publicInstruments: false,
       origins: [],
       trustedProxies: [],
+      accessLog: null,
       requestsPerSecond: REQUESTS_PER_SECOND_MAX,
       ...config.api,
     },
