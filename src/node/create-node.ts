@@ -102,7 +102,8 @@ async function serve(running: Running, run: Run): Promise<NodeParts> {
   const replies = new ServiceReplies(() => replica.timeMs)
   const queries = new ServiceQueries({ clock: systemClock, counters, ledger, logger: options.logger, runtime })
   const logsStatus = () => running.logs.status(replica)
-  const parts = { replica, context, ledger, runtime, attester, logsStatus, added: () => growth.sums() }
+  const reloaded = { reads: () => live.reads, configProblem: () => live.problem }
+  const parts = { ...reloaded, replica, context, ledger, runtime, attester, logsStatus, added: () => growth.sums() }
   const api = await createApi(
     { ...config.api, tls: live.tls, connectionsMax: openFiles.api },
     {
@@ -110,6 +111,7 @@ async function serve(running: Running, run: Run): Promise<NodeParts> {
       logger: options.logger,
       counters: () => allCounters(counters, transport),
       authenticate: (token) => live.authenticate(token),
+      onReload: (listener) => live.onReload(listener),
       quotaOf: (client) => live.quotaOf(client),
       askVoters: (path, timeoutMs) => forwarder.ask(path, timeoutMs),
       queries,
@@ -142,7 +144,7 @@ async function serve(running: Running, run: Run): Promise<NodeParts> {
     replies,
     logs: running.logs,
   })
-  const embedded = nodeReplica({ ...parts, reads: config.api.reads })
+  const embedded = nodeReplica(parts)
   return { ...services, replica: embedded, context, ledger, runtime, transport, counters, url: api.url, stop }
 }
 

@@ -15,6 +15,7 @@ export { CLOCK_STEP_MS_MAX, ROOM_CHECK_MS } from './host/timing.ts'
 export { DayCount } from './intake/day-count.ts'
 export type { CallSlot, OrderedCall } from './intake/ordered-calls.ts'
 export { replicaCall } from './intake/replica-call.ts'
+export { beyondTokenLimits } from './intake/token-limits.ts'
 export type {
   Forwarder,
   OnOutcome,

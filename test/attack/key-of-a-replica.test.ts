@@ -35,7 +35,7 @@ describe("a replica's next consensus key", () => {
     const modules = { replica, context: replica.context, ledger, runtime, logger: silent }
     const api = await createApi(
       { host: '127.0.0.1', port: 0 },
-      { ...modules, counters: () => counters.entries(), authenticate: () => 'replica' },
+      { ...modules, counters: () => counters.entries(), authenticate: () => ({ client: 'replica' }) },
     )
     close = async () => {
       await api.close()

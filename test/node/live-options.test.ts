@@ -38,7 +38,7 @@ describe('a config reload', () => {
     const clients = [{ name: 'billing', tokenHash: tokenHash('new'), requestsPerSecond: 9 }]
     node.configure({ clients, logLevel: 'debug', api: { ...node.config().api, requestsPerSecond: 3 } })
     expect(reload(live)).toEqual({ level: 'debug', problems: [] })
-    expect([live.authenticate('old'), live.authenticate('new')]).toEqual([undefined, 'billing'])
+    expect([live.authenticate('old'), live.authenticate('new')?.client]).toEqual([undefined, 'billing'])
     expect([live.quotaOf('billing'), live.quotaOf('')]).toEqual([9, 3])
   })
 
@@ -50,7 +50,7 @@ describe('a config reload', () => {
     const live = new LiveOptions(readConfig(path))
     spoil()
     expect(reload(live)).toEqual({ level: 'warn', problems: [{ code, problem: expect.stringContaining(why) }] })
-    expect(live.authenticate('old')).toBe('billing')
+    expect(live.authenticate('old')?.client).toBe('billing')
   })
 
   it('lists the changed options that need a restart, lists them again on the next reload, and omits options that were merely set to their default value', () => {

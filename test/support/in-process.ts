@@ -349,7 +349,7 @@ export class InProcessNetwork {
     const { replica, ledger, runtime, counters } = this.get(id)
     const { context } = replica
     const modules = { replica, context, ledger, runtime, logger: silent, counters: () => counters.entries() }
-    const authenticate = (token: string) => (token === TEST_TOKEN ? TEST_CLIENT : undefined)
+    const authenticate = (token: string) => (token === TEST_TOKEN ? { client: TEST_CLIENT } : undefined)
     const api = await createApi({ host: '127.0.0.1', port: 0, reads: 'open', ...options }, { ...modules, authenticate })
     this.#apis.push(api)
     return api.url

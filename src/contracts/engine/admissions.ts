@@ -85,7 +85,7 @@ export class Admissions {
   }
 
   callerOf(transaction: Transaction, reader: StateReader, height: Height): Caller | undefined {
-    const caller = this.#admissionAt(reader, height).callers.of(transaction)
+    const caller = this.#admissionAt(reader, height).callers.of(transaction, false)
     return 'code' in caller ? undefined : caller
   }
 

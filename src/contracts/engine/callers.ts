@@ -50,11 +50,12 @@ export class Callers {
     this.#organizations.clear()
   }
 
-  of(transaction: Transaction): Caller | RuntimeRefusal {
+  /** @param heedsLimits whether to refuse a call that is beyond a member's limits */
+  of(transaction: Transaction, heedsLimits = true): Caller | RuntimeRefusal {
     const { organization, authentication, contract, method } = transaction
     const caller =
       authentication.mode === 'signed'
-        ? this.#signed(authentication.publicKey, authentication.keyType, transaction)
+        ? this.#signed(authentication.publicKey, authentication.keyType, transaction, heedsLimits)
         : this.#vouched(authentication.client, organization)
     const addsKey = contract === this.#identity.contract && this.#identity.addingKeys.includes(method)
     if (!addsKey || 'code' in caller) return caller
@@ -67,6 +68,7 @@ export class Callers {
     publicKey: string,
     keyType: KeyType,
     { organization, contract, method }: Transaction,
+    heedsLimits: boolean,
   ): Caller | RuntimeRefusal {
     let holder = this.#keys.get(publicKey)
     if (holder === undefined) {
@@ -79,7 +81,7 @@ export class Callers {
     const { caller, allow } = holder
     if (caller.organization !== organization)
       return { code: 'identity/wrong-organization', detail: `the key belongs to ${caller.organization}` }
-    if (allows(allow, contract, method)) return caller
+    if (!heedsLimits || allows(allow, contract, method)) return caller
     const why = allow?.length === 0 ? 'is read-only' : `is not allowed to call ${contract}.${method}`
     return { code: 'identity/not-authorized', detail: `${caller.member} of ${organization} ${why}` }
   }

@@ -163,7 +163,7 @@ export const RUNTIME_REFUSALS = {
   'identity/not-authorized': {
     title: 'The caller lacks the role or kind that the method requires, or is limited to other calls',
     remedy:
-      "Run `etalon contracts CONTRACT METHOD` to see who may call the method, and `etalon org show ORG --members` for a member's limits.",
+      "Run `etalon contracts CONTRACT METHOD` to see who may call the method, `etalon org show ORG --members` for a member's limits, and `etalon doctor` at its replica for a token's.",
   },
 } as const satisfies Refusals
 

@@ -163,7 +163,7 @@ export interface Runtime {
   admit(transaction: Transaction, state: StateReader, height: Height): RefusalInfo | undefined
   /**
    * Returns a transaction's caller, or `undefined` if the sender is unknown or refused, for example because its key is
-   * retired. Does not check the method's roles. @internal
+   * retired. Checks neither the method's roles nor the member's limits. @internal
    */
   callerOf?(transaction: Transaction, state: StateReader, height: Height): Caller | undefined
   /**

@@ -3,11 +3,14 @@ import Type from 'typebox'
 import { RAW_DATA_BYTES_MAX, SALT_BYTES, saltedInputHash } from '../../metrology/rules/attestation.ts'
 import { atLeast, MinHeight, type MinHeightQuery, type RouteModules } from './modules.ts'
 import { ProblemError } from './problems.ts'
-import { requireReader } from './readers.ts'
+import { requireCaller } from './readers.ts'
 import type { AttestationAnswer } from './responses.ts'
 
 /** Maximum size of a request body, which is the salt followed by the raw data. */
 const BODY_BYTES_MAX = SALT_BYTES + RAW_DATA_BYTES_MAX
+
+/** The call that records an attested result. Only those who may make it get attestations. */
+const ATTESTED_CALL = { contract: 'measuring', method: 'measureAttested' }
 
 interface Route {
   readonly Reply: AttestationAnswer
@@ -50,9 +53,9 @@ export function attestationRoutes(app: FastifyInstance, modules: RouteModules): 
     {
       bodyLimit: BODY_BYTES_MAX,
       schema,
-      // Reject unauthenticated callers, and organizations with too many pending requests, before reading the body.
+      // Reject unauthorized callers, and organizations with too many pending requests, before reading the body.
       async preParsing(request, reply) {
-        const organization = await requireReader(modules, request)
+        const organization = await requireCaller(modules, request, ATTESTED_CALL)
         const bytes = Math.min(Number(request.headers['content-length'] ?? BODY_BYTES_MAX), BODY_BYTES_MAX)
         const release = attester().admit(organization, bytes)
         if (reply.raw.destroyed) release()

@@ -114,10 +114,11 @@ export function callRoutes(app: FastifyInstance, modules: RouteModules): void {
       },
     },
     async ({ params, query, body, headers, ip }, reply) => {
-      const { client } = clientOf(modules, headers.authorization)
-      if (client === undefined) {
+      const holder = clientOf(modules, headers.authorization)
+      if (holder === undefined) {
         throw new ProblemError('api/unauthorized', 'a call needs the bearer token of a client of this organization')
       }
+      const { client } = holder
       const { validUntil, wait = 'final' } = query
       const validUntilMs =
         validUntil === undefined
@@ -136,7 +137,7 @@ export function callRoutes(app: FastifyInstance, modules: RouteModules): void {
         validUntilMs,
         nonce: nonceOf(client, key, validUntil !== undefined),
       }
-      const { id, outcome, isInvalid } = await calls.submit({ fields, client, address: ip, isKeyed, wait })
+      const { id, outcome, isInvalid } = await calls.submit({ fields, holder, address: ip, isKeyed, wait })
       if (outcome === undefined) {
         return reply.code(202).send({ transaction: id, validUntil: validUntilMs } satisfies AcceptedCall)
       }

@@ -15,7 +15,7 @@ import type { ViewId, ViewLink } from '../../protocol/types/index.ts'
 import { type FinalBlock, type Outcome, type Submitter, viewLinks } from '../../replica/index.ts'
 import { AddressQuota } from './address-quota.ts'
 import type { HostCheck } from './host-check.ts'
-import { type ApiModules, clientNamed, submitterOf } from './modules.ts'
+import { type ApiModules, submitterOf, tokenHolder } from './modules.ts'
 import { ProblemError } from './problems.ts'
 import type { TrustedProxies } from './proxies.ts'
 
@@ -60,7 +60,9 @@ export function channelServer(
   })
   let connections = 0
   const upgrade = (request: IncomingMessage, socket: Socket, head: Buffer): void => {
+    const served = modules.trace?.upgrade(request, socket) ?? { route: null, status: null }
     const refuse = (status: string): void => {
+      served.status = Number.parseInt(status, 10)
       // Node removes its own error listener on upgrade. Without this one, a client that disconnects would cause an
       // uncaught error.
       socket.on('error', () => socket.destroy())
@@ -74,6 +76,7 @@ export function channelServer(
       refuse('404 Not Found')
       return
     }
+    served.route = '/v1/channel'
     const address = proxies.clientOf(request)
     const isAdmitted = quota.take(address, 1)
     if (!isAdmitted) {
@@ -82,14 +85,17 @@ export function channelServer(
     }
     socket.once('close', () => quota.release(address, 1))
     try {
-      const { authorization } = request.headers
       connections += 1
       const submitter = { ...submitterOf(modules, request.headers, address), connection: connections }
+      // The library answers a malformed handshake itself.
+      served.status = 400
       sockets.handleUpgrade(request, socket, head, (webSocket) => {
+        served.status = 101
         dropWhenSilent(webSocket, socket)
-        new ServerChannel(webSocket, modules, submitter, authorization)
+        new ServerChannel(webSocket, modules, submitter, request)
       })
     } catch (error) {
+      if (error instanceof ProblemError) modules.trace?.refused(error.code, { raw: request })
       refuse(error instanceof ProblemError ? '401 Unauthorized' : '500 Internal Server Error')
     }
   }
@@ -127,8 +133,8 @@ function dropWhenSilent(webSocket: WebSocket, socket: Socket): void {
 class ServerChannel {
   readonly #socket: WebSocket
   readonly #modules: ApiModules
-  readonly #submitter: Submitter
-  readonly #authorization: string | undefined
+  #submitter: Submitter
+  readonly #request: IncomingMessage
   #receipts = new Map<FinalBlock, Pick<ChannelReceipt, 'ref' | 'index'>[]>()
   #refusals: ChannelRefusal[] = []
   #pending = 0
@@ -136,22 +142,25 @@ class ServerChannel {
   #flushing = false
   #takesSharedPaths = false
 
-  constructor(socket: WebSocket, modules: ApiModules, submitter: Submitter, authorization?: string) {
+  constructor(socket: WebSocket, modules: ApiModules, submitter: Submitter, request: IncomingMessage) {
     this.#socket = socket
     this.#modules = modules
     this.#submitter = submitter
-    this.#authorization = authorization
+    this.#request = request
     socket.binaryType = 'nodebuffer'
     socket.on('message', (data, isBinary) => this.#onMessage(isBinary && Buffer.isBuffer(data) ? data : undefined))
     socket.on('error', () => socket.terminate())
   }
 
   #onMessage(data: Buffer | undefined): void {
-    // Check the token on every message, because a config reload may have revoked it.
-    if (clientNamed(this.#modules, this.#authorization) !== this.#submitter.client) {
+    // Check the token on every message, because a config reload may have revoked or limited it.
+    const holder = tokenHolder(this.#modules, this.#request.headers.authorization)
+    if (holder?.client !== this.#submitter.client) {
+      this.#modules.trace?.refused('api/unauthorized', { raw: this.#request })
       this.#socket.close(1008, 'the bearer token is no longer known here')
       return
     }
+    if (holder?.allow !== this.#submitter.allow) this.#submitter = { ...this.#submitter, allow: holder?.allow }
     const request = data && decodeChannelRequest(data)
     if (request === undefined) {
       this.#socket.close(1007, `not a request of this channel with at most ${CHANNEL_SUBMISSIONS_MAX} transactions`)
@@ -192,6 +201,7 @@ class ServerChannel {
   }
 
   #refuse(refusal: ChannelRefusal): void {
+    this.#modules.trace?.refused(refusal.code, { raw: this.#request })
     this.#refusals.push(refusal)
     this.#flushSoon()
   }

@@ -6,7 +6,7 @@ import { evictOldest } from '../../base/evict-oldest.ts'
 import { decodeReceipt } from '../../protocol/codec/block.ts'
 import { type Height, nextHeight } from '../../protocol/types/index.ts'
 import { type FinalBlock, loadFinalBlock } from '../../replica/index.ts'
-import type { ApiModules, RouteModules } from './modules.ts'
+import { type ApiModules, hasOpenReads, type RouteModules } from './modules.ts'
 import { ProblemError } from './problems.ts'
 import { isStillReader } from './readers.ts'
 import type { BlockEvent } from './responses.ts'
@@ -104,11 +104,14 @@ export function eventRoutes(app: FastifyInstance, modules: RouteModules): void {
         if (raw.writableLength > EVENT_BACKLOG_BYTES_MAX) closeSlowest(slots.streams())
         return true
       })
+      const isRevoked = (): boolean => !hasOpenReads(modules) && !isStillReader(modules, request)
+      const endReloads = modules.onReload?.(() => {
+        if (isRevoked()) raw.destroy()
+      })
       let stalled = false
       let heartbeats = 0
       const heartbeat = setInterval(() => {
-        const isRevoked = modules.reads !== 'open' && !isStillReader(modules, request)
-        if (isRevoked || (stalled && following.isPaused())) raw.destroy()
+        if (isRevoked() || (stalled && following.isPaused())) raw.destroy()
         else raw.write(`${messages.idOf(following.position())}\n`)
         const { stale: reason, staleCode: code } = modules.replica.status()
         if (reason !== undefined && !raw.destroyed) raw.write(eventOf('stale', { reason, code }))
@@ -118,6 +121,7 @@ export function eventRoutes(app: FastifyInstance, modules: RouteModules): void {
       }, HEARTBEAT_MS)
       raw.on('close', () => {
         clearInterval(heartbeat)
+        endReloads?.()
         following.stop()
       })
     },

@@ -45,7 +45,7 @@ export function healthRoutes(app: FastifyInstance, modules: ApiModules): void {
   )
 }
 
-function healthOf({ replica, context }: ApiModules): Health {
+function healthOf({ replica, context, configProblem }: ApiModules): Health {
   const { health, problem, sandboxProblem, connected, diskHung, observer, queued, stale, staleCode } = replica.status()
   const { voting, needed, silent, ...more } = replica.network()
   const behind = blocksBehind(replica)
@@ -65,7 +65,16 @@ function healthOf({ replica, context }: ApiModules): Health {
     silent,
     behind,
     ...more,
-    ...defined({ problem, sandboxProblem, stale, staleCode, queued, observer, advice }),
+    ...defined({
+      problem,
+      sandboxProblem,
+      stale,
+      staleCode,
+      queued,
+      observer,
+      advice,
+      configProblem: configProblem?.(),
+    }),
   }
 }
 

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http'
 import { isLoopback } from '../../platform/loopback.ts'
-import type { ApiOptions } from './modules.ts'
+import type { ApiOptions, Readers } from './modules.ts'
 import { ProblemError } from './problems.ts'
 import type { TlsCertificate } from './tls-certificate.ts'
 
@@ -13,15 +13,17 @@ export type HostCheck = (request: IncomingMessage) => ProblemError | undefined
  * @param boundAddress returns the address on which the server listens, because `host` may be a name
  */
 export function hostCheck(
-  { host: ownName, reads, trustedProxies = [] }: ApiOptions,
+  { host: ownName, trustedProxies = [] }: ApiOptions,
+  reads: () => Readers,
   boundAddress: () => string,
   certificate: TlsCertificate | undefined,
 ): HostCheck {
-  if (reads !== 'open' || trustedProxies.length > 0) return () => undefined
+  if (trustedProxies.length > 0) return () => undefined
   const isOwn = (name: string): boolean =>
     isLoopback(name) || name === ownName.toLowerCase() || certificate?.isFor(name) === true
   // Browsers always name a host, but the probes of some load balancers do not.
   return ({ headers: { host = 'localhost' } }) => {
+    if (reads() !== 'open') return undefined
     const name = host.replace(/:\d*$/, '').toLowerCase()
     if (isOwn(name) || !isLoopback(boundAddress())) return undefined
     return new ProblemError(

@@ -2,7 +2,7 @@ import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { fromBase64 } from '../../base/bytes.ts'
 import { withoutStateKey } from '../../replica/index.ts'
 import { PROBES } from './health.ts'
-import type { RouteModules } from './modules.ts'
+import { hasOpenReads, type RouteModules } from './modules.ts'
 import { isPublicRead, isPublicRecord } from './public-instruments.ts'
 import { requireReader } from './readers.ts'
 import { REPLY_ROUTE } from './replies.ts'
@@ -33,28 +33,41 @@ const OPEN_ROUTES = [
 const SIGNED_ROUTES = [REPLY_ROUTE, SERVICE_QUERY_ROUTE]
 
 /**
- * Restricts all routes except the known public ones to members and token holders.
+ * Restricts all routes except the known public ones to members and token holders, unless reads are open. The hooks take
+ * callbacks, so that they cost a submission no promise.
  * @param pages the routes of the dashboard's files
  */
 export function restrictReads(app: FastifyInstance, modules: RouteModules, pages: readonly string[]): void {
   const open = new Set([...OPEN_ROUTES, ...SIGNED_ROUTES, ...pages])
   const publicReads = new WeakSet<FastifyRequest>()
+  const isRestricted = ({ routeOptions }: FastifyRequest): boolean =>
+    !hasOpenReads(modules) && !open.has(routeOptions.url ?? '')
   // `preParsing` runs after rate limiting, which bounds the signature checks, and before the body is read.
-  app.addHook('preParsing', async (request) => {
-    if (modules.publicInstruments && isPublicRead(modules, request)) publicReads.add(request)
-    else if (!open.has(request.routeOptions.url ?? '')) await requireReader(modules, request)
+  app.addHook('preParsing', (request, _reply, _body, done) => {
+    if (!isRestricted(request)) return done()
+    if (modules.publicInstruments && isPublicRead(modules, request)) {
+      publicReads.add(request)
+      return done()
+    }
+    requireReader(modules, request).then(() => done(), done)
   })
-  app.addHook('onSend', async (request, reply) => {
+  app.addHook('onSend', (request, reply, _body, done) => {
     // Disable caching, or the response would stay in the browser's cache after the user signs out.
-    if (!open.has(request.routeOptions.url ?? '')) reply.header('cache-control', 'no-store')
+    if (isRestricted(request)) reply.header('cache-control', 'no-store')
+    done()
   })
-  app.addHook('preSerialization', async (request, _reply, answer: object) => {
-    // The instrument may have become private while the read waited for a block.
-    if (publicReads.has(request) && !isPublicRecord(fromBase64((answer as ProvenValue).value ?? '')))
-      await requireReader(modules, request)
-    if (!REPORTS.includes(request.routeOptions.url ?? '')) return answer
-    // Redact state keys, which may identify an instrument or a person. They remain in the replica's log.
-    const fields = Object.entries(answer).map(([name, it]) => [name, typeof it === 'string' ? withoutStateKey(it) : it])
-    return Object.fromEntries(fields)
+  app.addHook('preSerialization', (request, _reply, answer: object, done) => {
+    if (hasOpenReads(modules)) return done(null, answer)
+    if (REPORTS.includes(request.routeOptions.url ?? '')) return done(null, withoutStateKeys(answer))
+    if (!publicReads.has(request) || isPublicRecord(fromBase64((answer as ProvenValue).value ?? '')))
+      return done(null, answer)
+    // The instrument became private while the read waited for a block.
+    requireReader(modules, request).then(() => done(null, answer), done)
   })
 }
+
+/** Redacts state keys, which may identify an instrument or a person. They remain in the replica's log. */
+const withoutStateKeys = (report: object): object =>
+  Object.fromEntries(
+    Object.entries(report).map(([name, it]) => [name, typeof it === 'string' ? withoutStateKey(it) : it]),
+  )

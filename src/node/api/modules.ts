@@ -14,6 +14,7 @@ import type { ReplySource } from './reply-source.ts'
 import type { ViewLinks } from './responses.ts'
 import type { LogsStatus } from './service-status.ts'
 import type { TlsFiles } from './tls-certificate.ts'
+import type { RequestTrace } from './trace/request-trace.ts'
 
 /** The parts of a node that the API exposes. */
 export interface ApiModules {
@@ -44,6 +45,8 @@ export interface ApiModules {
   readonly ledger: Ledger
   readonly runtime: Runtime
   readonly logger: Logger
+  /** Records refused credentials. `createApi` adds it. */
+  readonly trace?: RequestTrace
   /** Runs measuring programs. Without it, the API attests nothing. */
   readonly attester?: Attester | undefined
   /** The replies of the node's replicated services. */
@@ -51,8 +54,14 @@ export interface ApiModules {
   readonly queries?: QuerySource
   /** All counters by name. */
   readonly counters: () => Iterable<readonly [string, number]>
-  /** Returns the client name that a bearer token belongs to. */
-  readonly authenticate: (token: string) => string | undefined
+  /** Returns the client that a bearer token belongs to. */
+  readonly authenticate: (token: string) => TokenHolder | undefined
+  /** Returns who may read now. It overrides the option `reads`. */
+  readonly reads?: () => Readers
+  /** Calls back whenever tokens or `reads` may have changed. Returns a function that ends the calls. */
+  readonly onReload?: (listener: () => void) => () => void
+  /** Returns a warning if the last reload of the config failed. */
+  readonly configProblem?: () => string | undefined
   /** Returns a client's rate limit in requests per second, or `undefined` to use the default. */
   readonly quotaOf?: (client: string) => number | undefined
   /** Returns the bytes that each organization has added to the ledger. */
@@ -65,6 +74,16 @@ export interface ApiModules {
   /** Returns when the key file was last written, in ms since 1970. */
   readonly keyFileChangedMs?: () => number
 }
+
+/** A client, as one of its bearer tokens identifies it. Two tokens with the same name have separate limits. */
+export interface TokenHolder {
+  readonly client: string
+  /** The calls that the token may make, with jobs expanded. Without a list, it may make every call. */
+  readonly allow?: readonly string[] | undefined
+}
+
+/** Who may read over HTTP: everyone, or only members and token holders. */
+export type Readers = 'open' | 'members'
 
 /** The TLS certificate at a member's `wss` address. */
 export interface LinkCertificate {
@@ -103,9 +122,11 @@ export interface ApiOptions {
   /** Addresses or ranges of reverse proxies whose header `X-Forwarded-For` names the client. */
   readonly trustedProxies?: readonly string[] | undefined
   /** Who reads receipts, state, blocks and events: only members and token holders (default), or everyone. */
-  readonly reads?: 'open' | 'members' | undefined
+  readonly reads?: Readers | undefined
   /** Whether anyone may read the proofs of public instruments, even if `reads` is `members`. */
   readonly publicInstruments?: boolean | undefined
+  /** Path of a file that gets one JSON line per request. */
+  readonly accessLog?: string | undefined
   /** Time limit for receiving a whole request, in ms. Default: 30 s. */
   readonly requestMs?: number | undefined
 }
@@ -123,7 +144,6 @@ export interface RouteModules extends ApiModules {
   readonly nextTurn?: () => Promise<void>
   readonly gate: HeightGate
   readonly metrics: Metrics
-  readonly reads?: ApiOptions['reads']
   readonly publicInstruments?: ApiOptions['publicInstruments']
 }
 
@@ -151,25 +171,32 @@ export async function atLeast({ gate }: RouteModules, { minHeight }: MinHeightQu
   if (minHeight !== undefined) await gate.reached(Number(minHeight), 'read/behind')
 }
 
+/** Returns whether anyone may read now. */
+export const hasOpenReads = ({ reads }: Pick<ApiModules, 'reads'>): boolean => reads?.() === 'open'
+
 /**
- * Returns the name of the client that an `Authorization` header identifies. The scheme is case-insensitive (RFC 9110,
- * section 11.1).
+ * Returns the client that an `Authorization` header identifies. The scheme is case-insensitive (RFC 9110, section
+ * 11.1).
  */
-export function clientNamed({ authenticate }: ApiModules, authorization: string | undefined): string | undefined {
+export function tokenHolder({ authenticate }: ApiModules, authorization: string | undefined): TokenHolder | undefined {
   const token = /^Bearer +([A-Za-z0-9._~+/-]+=*)$/i.exec(authorization ?? '')?.[1]
   return token === undefined ? undefined : authenticate(token)
 }
 
+/** Returns the name of the client that an `Authorization` header identifies. */
+export const clientNamed = (modules: ApiModules, authorization: string | undefined): string | undefined =>
+  tokenHolder(modules, authorization)?.client
+
 /**
  * Returns the client that a request comes from, by its bearer token. A wrong token is an error; a missing one is not.
  */
-export function clientOf(modules: ApiModules, authorization: string | undefined): { readonly client?: string } {
-  if (authorization === undefined) return {}
-  const client = clientNamed(modules, authorization)
+export function clientOf(modules: ApiModules, authorization: string | undefined): TokenHolder | undefined {
+  if (authorization === undefined) return undefined
+  const holder = tokenHolder(modules, authorization)
   // Reject the replica's reserved client name, even if an embedding program's authenticator returns it.
-  if (client === undefined || client === REPLICA_CLIENT)
+  if (holder === undefined || holder.client === REPLICA_CLIENT)
     throw new ProblemError('api/unauthorized', 'the bearer token is not known here')
-  return { client }
+  return holder
 }
 
 /** Flags an observer's unproven responses, so that clients do not count them towards a quorum of voters. */

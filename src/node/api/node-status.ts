@@ -6,7 +6,7 @@ import type { NodeStatus } from './responses.ts'
 
 export type StatusModules = Pick<
   RouteModules,
-  'added' | 'attester' | 'context' | 'logsStatus' | 'reads' | 'replica' | 'runtime'
+  'added' | 'attester' | 'configProblem' | 'context' | 'logsStatus' | 'reads' | 'replica' | 'runtime'
 >
 
 /**
@@ -16,9 +16,10 @@ export type StatusModules = Pick<
 export function nodeStatus({
   added,
   attester,
+  configProblem,
   context,
   logsStatus,
-  reads = 'members',
+  reads,
   replica,
   runtime,
 }: StatusModules): NodeStatus {
@@ -33,10 +34,10 @@ export function nodeStatus({
     contracts: runtime.contractSetHash,
     votesNeeded,
     silentMembers,
-    reads,
+    reads: reads?.() ?? 'members',
     attestation: attester?.status() ?? { enabled: false, waiting: 0 },
     awaitingVote: replica.awaitingVote(),
     behind: blocksBehind(replica),
-    ...defined({ added: added?.(), budget: replica.budget(), build: BUILD }),
+    ...defined({ added: added?.(), budget: replica.budget(), build: BUILD, configProblem: configProblem?.() }),
   }
 }

@@ -88,7 +88,7 @@ const ANSWERS: Readonly<Record<string, Answer<keyof typeof TAGS>>> = {
     tag: 'Transactions',
     schema: ref('AttestationAnswer'),
     problems: [
-      ...[...READ, 'api/too-large', 'replica/stopping'],
+      ...[...READ, 'api/too-large', 'identity/not-authorized', 'replica/stopping'],
       ...['measure/not-attesting', 'measure/not-in-force', 'measure/program-failed', 'measuring/bad-input'],
       ...['measuring/unknown-system', 'measuring/not-operator', 'measuring/retired', 'measuring/other-method'],
     ],

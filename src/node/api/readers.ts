@@ -1,17 +1,21 @@
 import type { FastifyRequest } from 'fastify'
-import { fromHex, fromUtf8 } from '../../base/bytes.ts'
-import { IDENTITY, type KeyRecord, memberKeys } from '../../contracts/identity/model.ts'
+import { fromHex } from '../../base/bytes.ts'
+import { allows, type KeyRecord } from '../../contracts/identity/model.ts'
 import { isValidSignature } from '../../protocol/chain/index.ts'
 import { ALL_BLOCKS, parseSignedRead, readStatement, type SignedRead } from '../../protocol/codec/signed-read.ts'
-import { expulsionOf } from '../../replica/index.ts'
+import { beyondTokenLimits, expulsionOf } from '../../replica/index.ts'
 import { atLeast, clientOf, type RouteModules } from './modules.ts'
 import { ProblemError } from './problems.ts'
+import { keyRecord, memberName } from './trace/member-names.ts'
 
 /**
  * Maximum time for which the signature on a read request may remain valid.
  * @limit ms. Beyond the limit: `api/unauthorized`
  */
 export const SIGNED_READ_MS_MAX = 120_000
+
+/** The requests that `requireReader` has accepted. */
+const accepted = new WeakSet<FastifyRequest>()
 
 /**
  * Identifies a reader by its bearer token, or by its signature of the request.
@@ -28,11 +32,37 @@ export async function requireReader(
   const read = parseSignedRead(authorization)
   if (read !== undefined) {
     verify(modules, read, paths)
+    request.caller = () => memberName(modules, read.publicKey)
     // Wait for `minHeight` before looking up the key, because the member may have been enrolled in that very block.
     const { minHeight = '' } = request.query as { readonly minHeight?: string }
     await atLeast(modules, /^[0-9]{1,15}$/.test(minHeight) ? { minHeight } : {})
   }
-  return organizationOf(modules, authorization)
+  const organization = organizationOf(modules, authorization)
+  accepted.add(request)
+  return organization
+}
+
+/**
+ * Like `requireReader`, for a request that is a step of a call. The token or key must be allowed to make that call.
+ * @throws ProblemError `identity/not-authorized`, or as `requireReader`
+ */
+export async function requireCaller(
+  modules: RouteModules,
+  request: FastifyRequest,
+  call: { readonly contract: string; readonly method: string },
+): Promise<string> {
+  const organization = await requireReader(modules, request)
+  const { authorization = '' } = request.headers
+  const read = parseSignedRead(authorization)
+  if (read === undefined) {
+    const limit = beyondTokenLimits(clientOf(modules, authorization) ?? {}, call)
+    if (limit !== undefined) throw ProblemError.reported(limit)
+    return organization
+  }
+  const { name, allow } = memberOf(modules, read)
+  if (allows(allow, call.contract, call.method)) return organization
+  const detail = `${name} of ${organization} is not allowed to call ${call.contract}.${call.method}`
+  throw ProblemError.reported({ code: 'identity/not-authorized', detail })
 }
 
 /**
@@ -43,6 +73,7 @@ export function requireSignature(modules: RouteModules, request: FastifyRequest)
   const read = parseSignedRead(request.headers.authorization ?? '')
   if (read === undefined) throw refusal('this read needs the signature of a member, and a token does not suffice')
   verify(modules, read, signedPaths(request))
+  request.caller = () => memberName(modules, read.publicKey)
   return read
 }
 
@@ -57,10 +88,12 @@ export async function requireOwnReader(modules: RouteModules, request: FastifyRe
   }
 }
 
-/** Returns whether the token or key of a request that `requireReader` has accepted is still valid. */
-export function isStillReader(modules: RouteModules, { headers }: FastifyRequest): boolean {
+/** Returns whether `requireReader` has accepted a request, and its token or key is still valid. */
+export function isStillReader(modules: RouteModules, request: FastifyRequest): boolean {
+  // While reads were open, nobody verified the signature.
+  if (!accepted.has(request)) return false
   try {
-    organizationOf(modules, headers.authorization ?? '')
+    organizationOf(modules, request.headers.authorization ?? '')
     return true
   } catch {
     return false
@@ -71,7 +104,7 @@ export function isStillReader(modules: RouteModules, { headers }: FastifyRequest
 function organizationOf(modules: RouteModules, authorization: string): string {
   const read = parseSignedRead(authorization)
   if (read !== undefined) return memberOf(modules, read).organization
-  if (/^Bearer /i.test(authorization) && clientOf(modules, authorization).client !== undefined) {
+  if (/^Bearer /i.test(authorization) && clientOf(modules, authorization) !== undefined) {
     return modules.context.organization
   }
   throw refusal('this read needs a bearer token or the signature of a member')
@@ -117,8 +150,3 @@ function signedPaths({ url, params, routeOptions }: FastifyRequest): readonly st
 }
 
 const refusal = (detail: string): ProblemError => new ProblemError('api/unauthorized', detail)
-
-function keyRecord({ ledger }: RouteModules, publicKey: string): KeyRecord | undefined {
-  const text = fromUtf8(ledger.get(`${IDENTITY}/${memberKeys.key(publicKey)}`) ?? new Uint8Array())
-  return text === undefined || text === '' ? undefined : (JSON.parse(text) as KeyRecord)
-}

@@ -36,6 +36,8 @@ export interface NodeStatus
   readonly behind: number
   /** Who may read over HTTP: everyone, or only members and token holders. */
   readonly reads: 'open' | 'members'
+  /** A warning that the last reload of the config failed. The replica stays healthy and ready. */
+  readonly configProblem?: string
   /** The service that runs measuring programs. */
   readonly attestation: {
     /** Whether this replica runs measuring programs and signs their results. */
@@ -59,7 +61,7 @@ export interface NodeStatus
 /** Whether the replica can serve clients, and if not, why. */
 export interface Health
   extends Pick<NodeStatus, 'health' | 'problem' | 'sandboxProblem' | 'stale' | 'staleCode' | 'queued' | 'observer'>,
-    Pick<NodeStatus, 'votesNeeded' | 'behind'>,
+    Pick<NodeStatus, 'votesNeeded' | 'behind' | 'configProblem'>,
     Omit<status.NetworkView, 'needed'> {
   /** The replica runs, keeps up, sees a quorum, and has no `problem` or `advice`. */
   readonly healthy: boolean

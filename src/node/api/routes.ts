@@ -37,5 +37,5 @@ export async function registerRoutes(app: FastifyInstance, modules: RouteModules
   healthRoutes(app, modules)
   const pages = dashboardRoutes(app, modules.logger)
   app.get('/openapi.json', { schema: { hide: true } }, async () => app.swagger())
-  if (modules.reads !== 'open') restrictReads(app, modules, pages)
+  restrictReads(app, modules, pages)
 }

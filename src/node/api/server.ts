@@ -20,7 +20,8 @@ import { TrustedProxies } from './proxies.ts'
 import type { Problem } from './responses.ts'
 import { registerRoutes } from './routes.ts'
 import { markStaleAnswers, markStaleProblem } from './stale-answers.ts'
-import { TlsCertificate } from './tls-certificate.ts'
+import { loggingCertificate } from './tls-certificate.ts'
+import { replicaTrace } from './trace/replica-trace.ts'
 
 export interface Api {
   /** The API's base URL with the actual port: `http://host:port`, or `https://host:port` with TLS. */
@@ -53,12 +54,12 @@ const CONNECTIONS_MAX = 1_024
 
 /**
  * Serves the API of one replica: HTTP with OpenAPI, server-sent events, and the streaming channel.
- * @throws EtalonError `api/port-in-use`, `api/bad-certificate`, `config/invalid`
+ * @throws EtalonError `api/port-in-use`, `api/bad-certificate`, `api/bad-access-log`, `config/invalid`
  */
 export async function createApi(options: ApiOptions, modules: ApiModules): Promise<Api> {
-  const onProblem = (why: string): void => modules.logger.warn({ problem: why }, 'the old certificate stays in use')
-  const certificate = options.tls && new TlsCertificate(options.tls, onProblem)
+  const certificate = options.tls && loggingCertificate(options.tls, modules.logger)
   const proxies = new TrustedProxies(options.trustedProxies)
+  const trace = replicaTrace(options, modules, proxies)
   const app = fastify({
     bodyLimit: REQUEST_BYTES_MAX,
     serverFactory: (handler) => httpServer(handler, certificate, options.requestMs),
@@ -70,6 +71,7 @@ export async function createApi(options: ApiOptions, modules: ApiModules): Promi
     ajv: { customOptions: { coerceTypes: false, removeAdditional: false, validateSchema: false } },
     frameworkErrors: (error, _request, reply) => send(reply, problem('api/invalid-request', error.message)),
   })
+  trace.watch(app)
   const { connectionsMax = CONNECTIONS_MAX } = options
   const closeConnections = boundConnections(app.server, connectionsMax, proxies)
   // Close the sockets explicitly. Node's HTTP server only tracks connections that have finished their TLS handshake,
@@ -88,11 +90,15 @@ export async function createApi(options: ApiOptions, modules: ApiModules): Promi
       done(new ProblemError('api/invalid-request', `the body is not JSON: ${errorMessage(error)}`))
     }
   })
-  app.setErrorHandler((error: FastifyError, request, reply) =>
-    send(reply, { ...markStaleProblem(reply, problemOf(error, request, modules), modules), ...observerMark(modules) }),
-  )
+  app.setErrorHandler((error: FastifyError, request, reply) => {
+    const body = problemOf(error, request, modules)
+    trace.refused(body.code, request)
+    return send(reply, { ...markStaleProblem(reply, body, modules), ...observerMark(modules) })
+  })
+  const { reads = () => options.reads ?? 'members' } = modules
   const checkHost = hostCheck(
     options,
+    reads,
     () => (app.server.address() as AddressInfo | null)?.address ?? '::1',
     certificate,
   )
@@ -101,9 +107,9 @@ export async function createApi(options: ApiOptions, modules: ApiModules): Promi
   answerUnknownRoutes(app)
   const gate = new HeightGate(modules.replica, modules.ledger)
   await registerAccess(app, options, modules)
-  const metrics = metricsOf(modules, certificate)
-  const serving = { ...modules, replica: measured(modules.replica, metrics) }
-  const { reads, publicInstruments } = options
+  const metrics = metricsOf({ ...modules, trace }, certificate)
+  const serving = { ...modules, trace, replica: measured(modules.replica, metrics) }
+  const { publicInstruments } = options
   await registerRoutes(app, { ...serving, gate, metrics, reads, publicInstruments })
   const channel = channelServer(app.server, serving, proxies, checkHost)
   try {

@@ -32,6 +32,7 @@ import { deploymentFindings } from './deployment-checkup.ts'
 import type { Finding } from './finding.ts'
 import { forwardingFindings } from './forwarding-checkup.ts'
 import { foundingKeyFindings } from './founding-keys.ts'
+import { storedMembers } from './member-checkup.ts'
 import { storedNextKey } from './next-key-checkup.ts'
 import { checkReads } from './open-reads.ts'
 import { checkPeers } from './peer-checkup.ts'
@@ -39,6 +40,7 @@ import { platformFindings } from './platform-checkup.ts'
 import { replicaIdFindings } from './replica-ids.ts'
 import { sandboxFindings, sandboxProblem } from './sandbox-test.ts'
 import { selfTest, slowCurvesText } from './self-test.ts'
+import { tokenFindings } from './token-checkup.ts'
 import { unknownPeersText } from './unknown-peers.ts'
 
 /**
@@ -70,20 +72,22 @@ export async function checkMachine(
     ...replicaIdFindings(config.genesisDocument.replicas),
     ...deploymentFindings(config),
     ...checkReads(config),
+    ...tokenFindings(config),
     ...checkCertificate(config),
   ]
 }
 
 /** Runs all checks for a replica that is not running: machine, ledger, peers and ports. */
 export async function checkStart(config: NodeConfig, freeBytesMin: number): Promise<readonly Finding[]> {
-  const { finding, views, isLocked, hasCode, blockMs, nextKey = [] } = await readLedger(config)
+  const { finding, views, isLocked, hasCode, blockMs, nextKey = [], members = [] } = await readLedger(config)
   const machine = await checkMachine(config, freeBytesMin, views, hasCode)
   const { forwardTo = [] } = config.observer ?? {}
   const voters = await Promise.all(forwardTo.map((url) => checkVoter(url, config.genesisDocument.network)))
   const peers = [...(await checkPeers(config, views)), ...forwardingFindings(voters)]
   const time = blockMs === undefined ? [] : blockTimeFindings(blockMs, Date.now())
   // Skip the port check if the ledger is locked, because the process that locked it is also using the ports.
-  return [...machine, finding, ...nextKey, ...time, ...peers, ...(isLocked ? [] : [await checkPorts(config)])]
+  const ports = isLocked ? [] : [await checkPorts(config)]
+  return [...machine, finding, ...nextKey, ...members, ...time, ...peers, ...ports]
 }
 
 interface LedgerCheck {
@@ -97,6 +101,7 @@ interface LedgerCheck {
   /** Time of the ledger's last block. */
   readonly blockMs?: number
   readonly nextKey?: readonly Finding[]
+  readonly members?: readonly Finding[]
 }
 
 /** Opens the ledger, which checks that it belongs to the genesis, and loads its views. */
@@ -123,7 +128,8 @@ async function readLedger(config: NodeConfig): Promise<LedgerCheck> {
       const hasCode = wantedCode(ledger, blockMs).some(({ approved }) => approved)
       const nextKey = storedNextKey(config, ledger, views)
       const finding = await withContracts({ what, isGood: true, text }, config, ledger, runtime)
-      return { finding, views, isLocked: false, hasCode, blockMs, nextKey }
+      const members = await storedMembers(config, ledger)
+      return { finding, views, isLocked: false, hasCode, blockMs, nextKey, members }
     } finally {
       await ledger.close()
     }

@@ -11,12 +11,12 @@ import { parseFileJson } from '../../base/file-json.ts'
 import { fileText } from '../../base/file-text.ts'
 import { errorMessage } from '../../base/thrown.ts'
 import { parseTime } from '../../base/time-text.ts'
-import { ALLOWED_CALLS_MAX } from '../../contracts/identity/model.ts'
 import { httpPathProblem, PEER_ADDRESS, parsePeerAddress, webSocketAddress } from '../../net/peer-address.ts'
 import { readBounded, reasonOf, SETUP_FILE_BYTES_MAX } from '../../platform/bounded-file.ts'
 import { isFormat2, refuseFormat2 } from '../../protocol/codec/format-2.ts'
 import { parseGenesis } from '../../protocol/codec/genesis.ts'
 import { type Genesis, REPLICA_CLIENT } from '../../protocol/types/index.ts'
+import { Allow, limitsProblem } from './token-limits.ts'
 
 const Closed = { additionalProperties: false } as const
 
@@ -99,6 +99,8 @@ export interface NodeConfigFile {
      * default.
      */
     readonly trustedProxies?: readonly string[]
+    /** Path of a file that gets one JSON line per request. None by default. */
+    readonly accessLog?: string
     /** Who may read receipts, state, blocks and events: only members and token holders (default), or everyone. */
     readonly reads?: 'open' | 'members'
     /** Lets anyone read the proofs of the instruments that their registrar marked public. Default: `false`. */
@@ -198,6 +200,7 @@ const ConfigSchema = Type.Object(
         origins: Type.Optional(Type.Array(Type.String({ pattern: '^https?://[^/\\s]+$' }), { maxItems: 64 })),
         requestsPerSecond: Type.Optional(RequestsPerSecond),
         trustedProxies: Type.Optional(Type.Array(Type.String({ maxLength: 64 }), { maxItems: 64 })),
+        accessLog: Type.Optional(Type.String({ minLength: 1 })),
         reads: Type.Optional(Type.Enum(['open', 'members'])),
         publicInstruments: Type.Optional(Type.Boolean()),
       },
@@ -210,7 +213,7 @@ const ConfigSchema = Type.Object(
             name: Type.String({ pattern: '^[a-z0-9][a-z0-9._-]*$', maxLength: 64 }),
             tokenHash: Type.String({ pattern: '^[0-9a-f]{64}$' }),
             requestsPerSecond: Type.Optional(RequestsPerSecond),
-            allow: Type.Optional(Type.Array(Type.String(), { maxItems: ALLOWED_CALLS_MAX })),
+            allow: Type.Optional(Allow),
           },
           Closed,
         ),
@@ -288,6 +291,8 @@ export function readStoredConfig(path: string): NodeConfig {
   if (document.clients?.some(({ name }) => name === REPLICA_CLIENT) === true) {
     throw fail(path, `the client name ${REPLICA_CLIENT} is reserved for the replica itself`)
   }
+  const wrongLimits = limitsProblem(document.clients ?? [])
+  if (wrongLimits !== undefined) throw fail(path, wrongLimits)
   if (document.listen.some((address) => webSocketAddress(address)?.scheme === 'wss')) {
     throw fail(path, 'invalid value at /listen: listen on a /ws address, and let a reverse proxy add TLS')
   }
@@ -304,7 +309,7 @@ export function readStoredConfig(path: string): NodeConfig {
   const base = dirname(resolve(path))
   const genesisPath = resolve(base, document.genesis)
   const genesisDocument = parseGenesis(readText(genesisPath, existsSync(genesisPath) ? undefined : NO_GENESIS))
-  const files = document.api.tls
+  const { tls: files, accessLog } = document.api
   const tls = files && { certificate: resolve(base, files.certificate), key: resolve(base, files.key) }
   return {
     ...document,
@@ -313,7 +318,11 @@ export function readStoredConfig(path: string): NodeConfig {
     ...(document.stateDir === undefined ? {} : { stateDir: resolve(base, document.stateDir) }),
     data: resolve(base, document.data),
     ...(document.contracts === undefined ? {} : { contracts: document.contracts.map((path) => resolve(base, path)) }),
-    api: { ...document.api, ...(tls === undefined ? {} : { tls }) },
+    api: {
+      ...document.api,
+      ...(tls === undefined ? {} : { tls }),
+      ...(accessLog === undefined ? {} : { accessLog: resolve(base, accessLog) }),
+    },
     genesisDocument,
   }
 }

@@ -11,6 +11,7 @@ export {
 } from './config.ts'
 export { attestationOptions, DEFAULTS, verifyWorkersDefault, withDefaults } from './config-defaults.ts'
 export { importModule, loadContracts } from './contract-modules.ts'
+export { likelyDataFolder } from './invalid-config.ts'
 export { LiveOptions } from './live-options.ts'
 export {
   createDevelopmentNetwork,

@@ -5,6 +5,7 @@ import { RETRY_AFTER_MS } from '../common/timing.ts'
 import type { ReplicaContext } from '../context.ts'
 import type { Submitter } from '../interface.ts'
 import type { Dependencies } from './dependencies.ts'
+import { beyondTokenLimits, type LimitRefusal } from './token-limits.ts'
 
 export type PrecheckModules = Pick<Dependencies, 'execution' | 'forwarder' | 'host' | 'ledger' | 'ordering'>
 
@@ -15,7 +16,7 @@ export function precheck(
   transaction: Transaction,
   submitter: Submitter,
   nowMs: TimeMs,
-): OwnRefusal | undefined {
+): OwnRefusal | LimitRefusal | undefined {
   const { authentication, organization, validUntilMs } = transaction
   const { dedupWindowMs, clockDriftMsMax } = context.genesis.parameters
   if (modules.host.disk.isShort) return diskFull()
@@ -33,6 +34,11 @@ export function precheck(
       code: 'transaction/valid-too-long',
       detail: `it is valid until ${timeText(validUntilMs)}, more than ${dedupWindowMs} ms after the network's time, ${timeText(nowMs)}`,
     }
+  }
+  // A signed call has the rights of its key, whichever token delivers it, because it needs none.
+  if (authentication.mode === 'vouched' && submitter.client === authentication.client) {
+    const refusal = organization === context.organization ? beyondTokenLimits(submitter, transaction) : undefined
+    if (refusal !== undefined) return refusal
   }
   if (modules.ordering.observing.isObserver) return unforwardable(context, modules, transaction, submitter)
   if (authentication.mode === 'vouched') {

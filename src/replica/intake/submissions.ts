@@ -188,10 +188,12 @@ export class Submissions {
   #answerEarly(transaction: Transaction, submitter: Submitter, listener: Listener): boolean {
     const refusal = this.#stopped ?? precheck(this.#modules.context, this.#modules, transaction, submitter, this.timeMs)
     if (refusal === undefined) return this.#answerKnown(transaction, listener)
+    // A token may have been limited since its first attempt, whose outcome a refusal would hide.
+    if (refusal.code === 'identity/not-authorized' && this.#answerKnown(transaction, listener)) return true
     // Before reporting expiry, check whether the transaction was executed. The client would otherwise sign it again and
     // repeat the call.
     const isExecuted = refusal.code === 'transaction/expired' && this.#answerFinal(transaction, listener)
-    if (!isExecuted) this.#refuse(listener, refusal)
+    if (!isExecuted) this.#answerRefused(listener, refusal)
     return true
   }
 

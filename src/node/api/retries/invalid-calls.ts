@@ -3,7 +3,7 @@ import { clientSignature, isValidSignature } from '../../../protocol/chain/index
 import { decodeTransaction, isRefused } from '../../../protocol/codec/transaction.ts'
 import { isCallRefusal } from '../../../protocol/types/call-refusal.ts'
 import type { Transaction } from '../../../protocol/types/index.ts'
-import type { Outcome, Refusal, Submitter } from '../../../replica/index.ts'
+import { beyondTokenLimits, type Outcome, type Refusal, type Submitter } from '../../../replica/index.ts'
 import type { ApiModules } from '../modules.ts'
 import { settleExpired } from './settlement.ts'
 
@@ -15,13 +15,18 @@ import { settleExpired } from './settlement.ts'
 type Modules = Pick<ApiModules, 'context' | 'ledger' | 'replica' | 'runtime'>
 
 /**
- * Replaces a proven expiry with the refusal of the call's arguments, method or role, if there is one.
+ * Replaces a proven expiry with the refusal of the call's arguments, method, role or limits, if there is one.
  * @param settled a refusal from `settleExpired`
  */
-export function explainExpiry(modules: Modules, bytes: Uint8Array, settled: Refusal): Refusal {
+export function explainExpiry(
+  modules: Modules,
+  bytes: Uint8Array,
+  settled: Refusal,
+  submitter: Submitter = {},
+): Refusal {
   if (settled.code !== 'transaction/expired') return settled
   const transaction = decodeTransaction(modules.context, bytes)
-  return (isRefused(transaction) ? undefined : refusalOf(modules, transaction)) ?? settled
+  return (isRefused(transaction) ? undefined : refusalOf(modules, transaction, submitter)) ?? settled
 }
 
 /**
@@ -38,15 +43,18 @@ export async function settleInvalid(
   const transaction = decodeTransaction(modules.context, bytes)
   if (isRefused(transaction) || transaction.validUntilMs >= modules.replica.timeMs) return refusal
   // Strangers must not be able to produce blocks, or to learn a member's roles.
-  if (refusalOf(modules, transaction) === undefined || !isAuthentic(modules, transaction, submitter)) return refusal
+  if (refusalOf(modules, transaction, submitter) === undefined || !isAuthentic(modules, transaction, submitter))
+    return refusal
   const settled = await settleExpired(modules, transaction)
   if (settled.kind === 'final') return settled
-  const explained = explainExpiry(modules, bytes, settled)
+  const explained = explainExpiry(modules, bytes, settled, submitter)
   return isCallRefusal(explained) ? explained : refusal
 }
 
-/** Checks an enrolled caller's transaction against the ledger's newest state. */
-function refusalOf({ ledger, runtime }: Modules, transaction: Transaction): Refusal | undefined {
+/** Checks an enrolled caller's transaction against its token's limits and the ledger's newest state. */
+function refusalOf({ ledger, runtime }: Modules, transaction: Transaction, submitter: Submitter): Refusal | undefined {
+  const limit = transaction.authentication.mode === 'vouched' ? beyondTokenLimits(submitter, transaction) : undefined
+  if (limit !== undefined) return { kind: 'refused', ...limit }
   try {
     const height = ledger.tip().header.height + 1
     const refusal = runtime.admit(transaction, ledger, height)

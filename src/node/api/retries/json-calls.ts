@@ -1,7 +1,7 @@
 import type { TransactionFields } from '../../../protocol/codec/transaction.ts'
 import type { Digest } from '../../../protocol/types/index.ts'
 import type { Outcome } from '../../../replica/index.ts'
-import type { ApiModules } from '../modules.ts'
+import type { ApiModules, TokenHolder } from '../modules.ts'
 import { explainExpiry } from './invalid-calls.ts'
 import { type EncodedCall, encodeVouched, KeyedCalls } from './keyed-calls.ts'
 import { settleExpired } from './settlement.ts'
@@ -14,7 +14,7 @@ const ACCEPT_WAIT_MS = 3_000
 
 interface JsonCall {
   readonly fields: TransactionFields
-  readonly client: string
+  readonly holder: TokenHolder
   readonly address: string
   readonly isKeyed: boolean
   readonly wait: 'final' | 'accepted'
@@ -56,23 +56,23 @@ export class JsonCalls {
   async #submit(call: JsonCall, own: EncodedCall): Promise<Submitted> {
     const { fields, isKeyed } = call
     const known = isKeyed ? await this.#keyed.earlierOutcome(fields, own) : undefined
-    if (known !== undefined) return this.#explained(own, known)
+    if (known !== undefined) return this.#explained(call, own, known)
     const { id, bytes } = own
     const outcome = await this.#order(call, bytes)
     if (outcome?.kind !== 'refused' || outcome.code !== 'transaction/expired') return { id, outcome }
-    if (isKeyed) return this.#explained(own, await this.#keyed.settle(fields, id))
+    if (isKeyed) return this.#explained(call, own, await this.#keyed.settle(fields, id))
     return { id, outcome: await settleExpired(this.#modules, { ...fields, id }) }
   }
 
   /** Reports the refusal of an invalid keyed call, if its outcome is a proven expiry. */
-  #explained({ id, bytes }: EncodedCall, settled: Outcome): Submitted {
-    const outcome = settled.kind === 'final' ? settled : explainExpiry(this.#modules, bytes, settled)
+  #explained({ holder }: JsonCall, { id, bytes }: EncodedCall, settled: Outcome): Submitted {
+    const outcome = settled.kind === 'final' ? settled : explainExpiry(this.#modules, bytes, settled, holder)
     return { id, outcome, isInvalid: outcome !== settled }
   }
 
-  #order({ client, address, wait }: JsonCall, bytes: Uint8Array): Promise<Outcome | undefined> {
+  #order({ holder, address, wait }: JsonCall, bytes: Uint8Array): Promise<Outcome | undefined> {
     return new Promise((resolve) => {
-      this.#modules.replica.submitAll([bytes], wait === 'accepted' ? { client } : { client, address }, resolve)
+      this.#modules.replica.submitAll([bytes], wait === 'accepted' ? holder : { ...holder, address }, resolve)
       // With `wait=accepted`, the call is submitted without a client address, so it bypasses the queue. The replica has
       // therefore already accepted or refused it.
       if (wait === 'accepted') resolve(undefined)
