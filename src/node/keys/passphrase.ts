@@ -5,6 +5,12 @@ import { readBounded, SETUP_FILE_BYTES_MAX, TooLarge } from '../../platform/boun
 import { readHiddenLine } from '../../platform/processes.ts'
 
 /**
+ * Minimum length of a new passphrase. A file that was encrypted with a shorter one still opens.
+ * @limit characters. Beyond the limit: `keys/short-passphrase`
+ */
+const PASSPHRASE_LENGTH_MIN = 12
+
+/**
  * Cached passphrases, keyed by the value of ETALON_PASSPHRASE_FILE, because a program may change it between starting
  * two replicas.
  */
@@ -29,12 +35,17 @@ export const asksForPassphrase = (): boolean => process.stdin.isTTY && configure
 /**
  * Returns a passphrase to encrypt with. At a terminal it must be typed twice, because a typo would make the key
  * unrecoverable.
- * @throws EtalonError `keys/no-passphrase`, `keys/wrong-passphrase`
+ * @throws EtalonError `keys/no-passphrase`, `keys/short-passphrase`, `keys/wrong-passphrase`
  */
 export function readNewPassphrase(file = configuredFile()): string {
   const passphrase = fromFile(file) ?? fromTerminal('New passphrase: ') ?? ''
   if (passphrase === '')
     throw new EtalonError('keys/no-passphrase', 'no passphrase was given, so the file is unchanged')
+  // Count what the key is derived from, so that an accent or an emoji is not two characters.
+  if ([...passphrase.normalize('NFC')].length < PASSPHRASE_LENGTH_MIN) {
+    const message = `a new passphrase needs at least ${PASSPHRASE_LENGTH_MIN} characters, so the file is unchanged`
+    throw new EtalonError('keys/short-passphrase', message)
+  }
   if (file !== undefined || fromTerminal('Repeat the passphrase: ') === passphrase) return passphrase
   throw new EtalonError('keys/wrong-passphrase', 'the two passphrases differ, so the file is unchanged', {
     remedy: 'Run the command again.',

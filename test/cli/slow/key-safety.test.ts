@@ -41,11 +41,15 @@ it.skipIf(!hasScript)(
     await newAdmin('typed', 'typed.json')
     const before = readFileSync(at('typed'), 'utf8')
     const encrypt = (...lines) => typing(lines, 'keys', 'encrypt', at('typed'))
-    expect((await encrypt('one', 'oen')).shown).toContain('the two passphrases differ')
+    expect(await encrypt('too short')).toMatchObject({
+      typed: 1,
+      shown: expect.stringContaining('keys/short-passphrase'),
+    })
+    expect((await encrypt('passphrase-one', 'passphrase-oen')).shown).toContain('the two passphrases differ')
     expect(readFileSync(at('typed'), 'utf8')).toBe(before)
-    expect(await encrypt('one', 'one')).toMatchObject({ exit: 0, typed: 2 })
-    expect(await encrypt('one', 'two', 'two')).toMatchObject({ exit: 0, typed: 3 })
-    expect(opened(at('typed'), 'two')).toEqual(JSON.parse(before))
+    expect(await encrypt('passphrase-one', 'passphrase-one')).toMatchObject({ exit: 0, typed: 2 })
+    expect(await encrypt('passphrase-one', 'passphrase-two', 'passphrase-two')).toMatchObject({ exit: 0, typed: 3 })
+    expect(opened(at('typed'), 'passphrase-two')).toEqual(JSON.parse(before))
   },
 )
 
@@ -57,13 +61,13 @@ it("the CLI encrypts a replica's keys only while it is stopped, and a process wi
   const path = node.path('keys.json')
   const keys = readReplicaKeys(path)
   const encrypt = (passphrase) => ['keys', 'encrypt', path, '--new-passphrase-file', passphraseFile(passphrase)]
-  expect((await spawned(encrypt('old'))).stderr).toMatch(/ledger\/locked: .* is running\n.*Stop the replica/)
+  expect((await spawned(encrypt('passphrase-old'))).stderr).toMatch(/ledger\/locked: .* is running\n.*Stop the replica/)
   await node.stop()
-  expect((await inProcess(...encrypt('old'))).exit).toBe(0)
-  vi.stubEnv('ETALON_PASSPHRASE_FILE', at('old'))
-  expect((await inProcess(...encrypt('new'))).exit).toBe(0)
+  expect((await inProcess(...encrypt('passphrase-old'))).exit).toBe(0)
+  vi.stubEnv('ETALON_PASSPHRASE_FILE', at('passphrase-old'))
+  expect((await inProcess(...encrypt('passphrase-new'))).exit).toBe(0)
   expect(() => replaceReplicaKeys(path, keys)).toThrow('wrong passphrase')
-  vi.stubEnv('ETALON_PASSPHRASE_FILE', at('new'))
+  vi.stubEnv('ETALON_PASSPHRASE_FILE', at('passphrase-new'))
   expect(readReplicaKeys(path)).toEqual(keys)
 })
 
