@@ -3,20 +3,22 @@ import { tmpdir } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { toHex } from '../../base/bytes.ts'
 import type { EtalonError } from '../../base/errors.ts'
+import { loggingCertificate } from '../../node/api/index.ts'
 import { diskOf } from '../../node/machine/index.ts'
 import type { Logger } from '../../protocol/ports.ts'
 import { isKnown } from './directory/known.ts'
 import { eventsOf } from './events.ts'
 import { Health } from './health.ts'
-import { ownTokens, type Tokens } from './http/access.ts'
+import { ownTokens, ROLES, type Tokens } from './http/access.ts'
 import { archiveRoutes, closingDocument } from './http/archive.ts'
 import { asideRoutes } from './http/aside.ts'
 import { deliveryRoutes, type Tickets } from './http/deliveries.ts'
 import { findingRoutes } from './http/findings.ts'
 import { openApiDocument } from './http/openapi.ts'
 import { recordRoutes } from './http/records.ts'
-import { certificateOf, createServer, type HttpOptions, listen } from './http/server.ts'
+import { createServer, type HttpOptions, listen } from './http/server.ts'
 import { watchTokenFiles } from './http/token-file.ts'
+import { gatewayTrace } from './http/trace.ts'
 import { Inbox } from './inbox.ts'
 import { ClientId } from './inputs/client-id.ts'
 import { FolderInput, type FolderOptions } from './inputs/folder.ts'
@@ -72,17 +74,18 @@ export interface Gateway {
 /**
  * Starts a gateway. This succeeds even if the replicas, the broker or the database are unreachable.
  * @throws EtalonError `gateway/other-network`, `gateway/store-failed`, `gateway/database-refused`, `release/newer`,
- * `api/port-in-use`
+ * `api/port-in-use`, `api/bad-access-log`
  */
 export async function startGateway(options: GatewayOptions, network: Network, logger: Logger): Promise<Gateway> {
-  const certificate = certificateOf(options.http, logger)
+  const certificate = options.http.tls && loggingCertificate(options.http.tls, logger)
+  const trace = gatewayTrace(options.http.accessLog, options.http.trustedProxies, logger)
   const networkId = toHex(network.client.light.networkId)
   const { data, passMs = PASS_MS } = options
   const { organization, client } = network
   const folder = isDatabase(data) ? undefined : await openFolder(options, networkId, logger)
   const store = folder?.store ?? (await openDatabase(options, networkId, organization))
   const tokens = await tokensOf(options, store, logger)
-  const app = createServer(tokens, certificate, logger)
+  const app = createServer(tokens, certificate, trace, logger)
   const stopping = new AbortController()
   const { signal } = stopping
   // Lift the listener limit, because every request that waits for the leader listens to this signal.
@@ -105,7 +108,7 @@ export async function startGateway(options: GatewayOptions, network: Network, lo
   const inputs: Input[] = []
   let mqtt: MqttInput | SharedSessions | undefined
 
-  const registry = registryOf(common)
+  const registry = registryOf({ ...common, trace })
   const knows = (instrument: string): Promise<boolean> => isKnown(modules, instrument)
   deliveryRoutes(app, common, tickets, options.outcomeWaitMs)
   recordRoutes(app, new Proofs(store, client, recoveries), archive, knows)
@@ -153,7 +156,7 @@ export async function startGateway(options: GatewayOptions, network: Network, lo
       inputs.push(mqtt)
     }
     if (options.keepMs === 0) logger.warn({}, 'a --keep time of 0 means forever, so nothing is deleted')
-    const tokenFiles = [tokens.operator, tokens.sender].filter((file) => file !== undefined)
+    const tokenFiles = ROLES.flatMap((role) => tokens[role] ?? [])
     running = Promise.all([
       watch.run(passMs, signal),
       leadership.run(),
@@ -187,7 +190,7 @@ async function openFolder(options: GatewayOptions, network: string, logger: Logg
 /** Takes the open store, so that no token is written into a folder that the gateway refuses. Closes it on failure. */
 async function tokensOf({ data, http }: GatewayOptions, store: Store, logger: Logger): Promise<Tokens> {
   try {
-    return http.tokens === 'own' ? ownTokens(data, logger) : http.tokens
+    return { reader: http.readerTokens, ...(http.tokens === 'own' ? ownTokens(data, logger) : http.tokens) }
   } catch (error) {
     await store.close()
     throw error

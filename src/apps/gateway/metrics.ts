@@ -1,4 +1,5 @@
 import type { Registry } from 'prom-client'
+import type { RequestTrace } from '../../node/api/index.ts'
 import { type MetricFamily, registryOfFamilies } from '../../node/monitoring/index.ts'
 import type { Logger } from '../../protocol/ports.ts'
 import type { Closing } from './archive/archive-store.ts'
@@ -46,8 +47,10 @@ export function roleOf({ store, health }: Pick<CommonModules, 'store' | 'health'
   return { leader: isLeading, members: Math.max(1, Object.keys(members).length) }
 }
 
+type Observed = CommonModules & { readonly trace: RequestTrace }
+
 /** All metrics of a gateway. */
-export const GATEWAY_METRICS: readonly MetricFamily<CommonModules>[] = [
+export const GATEWAY_METRICS: readonly MetricFamily<Observed>[] = [
   {
     name: 'etalon_gateway_deliveries_total',
     help: 'Files, requests and messages received.',
@@ -161,9 +164,25 @@ export const GATEWAY_METRICS: readonly MetricFamily<CommonModules>[] = [
     help: "Time this gateway held the shared database's write lock. The sum of all rates cannot exceed 1.",
     read: ({ store }) => (store.engine.lockedMs ?? 0) / 1_000,
   },
+  {
+    name: 'etalon_gateway_credentials_refused_total',
+    help: "Requests refused for a missing or invalid token, or for exceeding a token's rights.",
+    label: 'code',
+    read: ({ trace }) => trace.refusals.byCode,
+  },
+  {
+    name: 'etalon_gateway_credentials_missing_total',
+    help: 'Refused requests that had no token.',
+    read: ({ trace }) => trace.refusals.missing,
+  },
+  {
+    name: 'etalon_gateway_access_log_dropped_total',
+    help: 'Lines that could not be written to the access log.',
+    read: ({ trace }) => trace.droppedLines,
+  },
 ]
 
 /** Creates the registry with the gateway's metrics and those of its process. */
-export function registryOf(common: CommonModules): Registry {
-  return registryOfFamilies(GATEWAY_METRICS, common)
+export function registryOf(observed: Observed): Registry {
+  return registryOfFamilies(GATEWAY_METRICS, observed)
 }

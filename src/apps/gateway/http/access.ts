@@ -6,7 +6,7 @@ import { EtalonError } from '../../../base/errors.ts'
 import { isLoopback } from '../../../platform/loopback.ts'
 import { replaceFile } from '../../../platform/replace-file.ts'
 import type { Logger } from '../../../protocol/ports.ts'
-import { TokenFile } from './token-file.ts'
+import { fingerprintOf, TokenFile } from './token-file.ts'
 
 /** A gateway's bearer tokens. Only the gateway of a demo has none, and serves every program on its machine. */
 export interface Tokens {
@@ -14,9 +14,19 @@ export interface Tokens {
   readonly operator?: TokenFile | undefined
   /** Grants access only to the routes that deliver records. */
   readonly sender?: TokenFile | undefined
+  /** Grants access only to the routes that change nothing. */
+  readonly reader?: TokenFile | undefined
   /** Set if `operator` is the data folder's own file. Programs on this machine then deliver without a token. */
   readonly isOwn?: boolean
 }
+
+export const ROLES = ['operator', 'sender', 'reader'] as const
+type Role = (typeof ROLES)[number]
+
+/** The roles that may use each kind of route. */
+const DELIVERING: readonly Role[] = ['operator', 'sender']
+const READING: readonly Role[] = ['operator', 'reader']
+const OPERATING: readonly Role[] = ['operator']
 
 const TOKEN_BYTES = 24
 
@@ -36,13 +46,22 @@ export function ownTokens(folder: string, logger: Logger): Tokens {
   return { operator: new TokenFile(file), isOwn: true }
 }
 
-/** @throws EtalonError `gateway/unauthorized` unless the request may use its route */
-export function demandAccess({ operator, sender, isOwn = false }: Tokens, request: FastifyRequest): void {
+/**
+ * Checks a request's token, and names its holder for the logs.
+ * @throws EtalonError `gateway/unauthorized` unless the request may use its route
+ */
+export function demandAccess(tokens: Tokens, request: FastifyRequest): void {
+  const { operator, isOwn = false } = tokens
   const { method, headers, hostname, routeOptions } = request
   if (routeOptions.url === '/v1/health' || routeOptions.url === '/openapi.json') return
   const given = /^Bearer +(\S+)$/i.exec(headers.authorization ?? '')?.[1] ?? ''
   const isDelivery = method === 'POST' && routeOptions.url?.endsWith('/records') === true
-  const hasToken = operator?.has(given) === true || (isDelivery && sender?.has(given) === true)
+  const holds = (role: Role): boolean => tokens[role]?.has(given) === true
+  const granting = (isDelivery ? DELIVERING : method === 'GET' || method === 'HEAD' ? READING : OPERATING).find(holds)
+  const hasToken = granting !== undefined
+  const role = granting ?? ROLES.find(holds)
+  if (role !== undefined) request.caller = () => `${role}:${fingerprintOf(given)}`
+  if (role === 'reader' && !hasToken) throw unauthorized('the bearer token is read-only')
   if (operator !== undefined && !isOwn) {
     if (hasToken) return
     throw unauthorized('the bearer token is missing, or not valid for this route')

@@ -9,13 +9,16 @@ import {
   httpServer,
   ProblemError,
   problem,
-  TlsCertificate,
+  type RequestTrace,
+  type TlsCertificate,
   type TlsFiles,
   TrustedProxies,
 } from '../../../node/api/index.ts'
 import type { Logger } from '../../../protocol/ports.ts'
 import { DELIVERY_BYTES_MAX } from '../inbox.ts'
 import { demandAccess, type Tokens } from './access.ts'
+import type { TokenFile } from './token-file.ts'
+import { logSensitiveRequests } from './trace.ts'
 
 /**
  * Maximum number of open connections to a gateway. One client address may use half of them.
@@ -30,18 +33,23 @@ export interface HttpOptions {
   readonly host: string
   readonly port: number
   /** `own` stands for the operator token in the data folder. */
-  readonly tokens: Tokens | 'own'
+  readonly tokens: Omit<Tokens, 'reader'> | 'own'
+  /** Further tokens, which may use only the routes that change nothing. */
+  readonly readerTokens?: TokenFile | undefined
   readonly tls?: TlsFiles | undefined
-}
-
-/** Loads the server's certificate, if it uses TLS. */
-export function certificateOf({ tls }: HttpOptions, logger: Logger): TlsCertificate | undefined {
-  const onProblem = (why: string): void => logger.warn({ problem: why }, 'the old certificate stays in use')
-  return tls && new TlsCertificate(tls, onProblem)
+  /** Path of a file that gets one JSON line per request. */
+  readonly accessLog?: string | undefined
+  /** Addresses or ranges of reverse proxies whose header `X-Forwarded-For` names the client in the logs. */
+  readonly trustedProxies?: readonly string[] | undefined
 }
 
 /** Creates a gateway's HTTP server without any routes. Request bodies reach the handlers as raw bytes. */
-export function createServer(tokens: Tokens, certificate: TlsCertificate | undefined, logger: Logger): FastifyInstance {
+export function createServer(
+  tokens: Tokens,
+  certificate: TlsCertificate | undefined,
+  trace: RequestTrace,
+  logger: Logger,
+): FastifyInstance {
   const app = fastify({
     bodyLimit: DELIVERY_BYTES_MAX,
     routerOptions: { maxParamLength: PARAMETER_LENGTH },
@@ -49,6 +57,8 @@ export function createServer(tokens: Tokens, certificate: TlsCertificate | undef
     forceCloseConnections: true,
     frameworkErrors: (error, _request, reply) => send(reply, problem('gateway/invalid-request', error.message)),
   })
+  trace.watch(app)
+  logSensitiveRequests(app, trace, logger)
   boundConnections(app.server, CONNECTIONS_MAX, new TrustedProxies())
   app.removeAllContentTypeParsers()
   app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, body, done) => done(null, body))
@@ -59,7 +69,11 @@ export function createServer(tokens: Tokens, certificate: TlsCertificate | undef
   app.setNotFoundHandler(({ method, url }) => {
     throw new EtalonError('gateway/not-found', `there is no route ${method} ${url.slice(0, PARAMETER_LENGTH)}`)
   })
-  app.setErrorHandler((error: FastifyError, _request, reply) => send(reply, problemOf(error, logger)))
+  app.setErrorHandler((error: FastifyError, request, reply) => {
+    const body = problemOf(error, logger)
+    trace.refused(body.code, request)
+    return send(reply, body)
+  })
   return app
 }
 

@@ -20,6 +20,16 @@ const linesOf = (text: string): readonly string[] => text.split(/\r\n?|\n/).map(
 /** Tokens are compared by their hashes, so that the time of a lookup reveals nothing about them. */
 const digestOf = (token: string): string => hash('sha256', token)
 
+const FINGERPRINT_LENGTH = 8
+/**
+ * Maximum number of added or removed tokens that the log names at a gateway's reload.
+ * @limit tokens. Beyond the limit: The others are not named.
+ */
+const CHANGES_LOGGED_MAX = 32
+
+/** Names a token in the logs by the start of its SHA-256 hash. */
+export const fingerprintOf = (token: string): string => digestOf(token).slice(0, FINGERPRINT_LENGTH)
+
 /**
  * The bearer tokens in a file, one per line. Blank lines and lines that start with `#` are ignored.
  *
@@ -48,6 +58,11 @@ export class TokenFile {
 
   get size(): number {
     return this.#digests.size
+  }
+
+  /** The hashes of the tokens. A reload replaces the set, and never changes it. */
+  get digests(): ReadonlySet<string> {
+    return this.#digests
   }
 
   get problem(): string | undefined {
@@ -104,6 +119,14 @@ export class TokenFile {
   }
 }
 
+/** Returns the fingerprints of the tokens that only the first set has. */
+const onlyIn = (digests: ReadonlySet<string>, others: ReadonlySet<string>): string =>
+  [...digests]
+    .filter((digest) => !others.has(digest))
+    .slice(0, CHANGES_LOGGED_MAX)
+    .map((digest) => digest.slice(0, FINGERPRINT_LENGTH))
+    .join(' ')
+
 /** Keeps token files up to date until the signal aborts, and reports their changes and problems. */
 export async function watchTokenFiles(
   files: readonly TokenFile[],
@@ -112,8 +135,12 @@ export async function watchTokenFiles(
   checkMs = CHECK_MS,
 ): Promise<void> {
   while (files.length > 0 && !signal.aborted) {
-    for (const file of files)
-      if (await file.check()) logger.info({ file: file.path, tokens: file.size }, 'reloaded a token file')
+    for (const file of files) {
+      const before = file.digests
+      if (!(await file.check())) continue
+      const changes = { added: onlyIn(file.digests, before), removed: onlyIn(before, file.digests) }
+      logger.info({ file: file.path, tokens: file.size, ...changes }, 'reloaded a token file')
+    }
     const problems = files.flatMap((file) => file.problem ?? [])
     if (problems.length > 0) health.warn('token-file', problems.join('; '))
     else health.withdraw('token-file')

@@ -58,6 +58,13 @@ const declared = submittingAs('gateway')
     'file with the bearer tokens that requests must send, one per line; required with PostgreSQL (default: operator.token in the data folder, which local deliveries do not need)',
   )
   .option('--sender-token-file <file>', 'file with further tokens, which can only deliver records')
+  .option('--reader-token-file <file>', 'file with further tokens, which can only read, as for monitoring or billing')
+  .option('--access-log <file>', 'append one JSON line per request to this file')
+  .option(
+    '--trusted-proxy <address>',
+    'address or range of a reverse proxy whose X-Forwarded-For names the client in the logs, may be repeated',
+    collect,
+  )
   .option('--tls-certificate <file>', 'serve HTTPS with this certificate (PEM)')
   .option('--tls-key <file>', 'private key of that certificate (PEM)')
   .optionsGroup('MQTT options:')
@@ -161,6 +168,9 @@ function httpOptions(options: Options, data: string): GatewayOptions['http'] {
       operatorTokenFile === undefined
         ? 'own'
         : { operator: open(operatorTokenFile), sender: optional(senderTokenFile, open) },
+    readerTokens: optional(options.readerTokenFile, open),
+    accessLog: options.accessLog,
+    trustedProxies: options.trustedProxy,
     tls: certificate === undefined || key === undefined ? undefined : { certificate, key },
   }
 }
