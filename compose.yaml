@@ -43,6 +43,7 @@ x-gateway: &gateway
     - --host=0.0.0.0
     - --operator-token-file=operator.token
     - --sender-token-file=sender.token
+    - --reader-token-file=reader.token
   environment:
     ETALON_GENESIS: /var/lib/etalon/genesis.json
     ETALON_URL: *urls
@@ -102,7 +103,7 @@ services:
         [ -e member.key.json ] || etalon keys member --organization utility --name gateway --out member.key.json --public member.json
         etalon org did utility:gateway --key member.key.json > /dev/null 2>&1 ||
           etalon org enroll gateway --public member.json --kind client --allow gateway --key ../utility/admin.key.json
-        for name in operator sender database; do [ -e $$name.token ] || etalon keys token --out $$name.token; done
+        for name in operator sender reader database; do [ -e $$name.token ] || etalon keys token --out $$name.token; done
     environment:
       ETALON_GENESIS: /var/lib/etalon/genesis.json
       ETALON_URL: *urls

@@ -71,6 +71,7 @@ gateway:
   urls: []
   # Name of an existing Secret with the entries member.key.json, operator.token and sender.token.
   # Enroll the member with `--allow gateway`, and never use an admin's key.
+  # With `serviceMonitor`, it also needs reader.token, which holds one token for Prometheus.
   # All its entries are files in /etc/etalon/gateway, so `args` and `env` can name further ones.
   secret: ""
   database:

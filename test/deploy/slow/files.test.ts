@@ -76,7 +76,7 @@ it("the services in compose.yaml create one shared network and the gateways' sec
   const started = await run('gateway-1')
   expect(started).toContain(`${password} gateway --data=postgres://`)
   const secrets = started.match(/(?<=(key|file)=)\S+/g)?.map((file) => readSecretText(volume(file)))
-  expect(new Set(secrets).size).toBe(3)
+  expect(new Set(secrets).size).toBe(4)
 })
 
 it("the image's health check reflects the replica's health", async () => {

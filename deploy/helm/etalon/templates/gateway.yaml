@@ -47,6 +47,9 @@ spec:
             - --key=/etc/etalon/gateway/member.key.json
             - --operator-token-file=/etc/etalon/gateway/operator.token
             - --sender-token-file=/etc/etalon/gateway/sender.token
+            {{- if .Values.serviceMonitor.enabled }}
+            - --reader-token-file=/etc/etalon/gateway/reader.token
+            {{- end }}
             - "--host={{ ternary "::" "0.0.0.0" .Values.ipv6 }}"
             {{- if $gateway.tlsSecret }}
             - --tls-certificate=/etc/etalon/tls/tls.crt
@@ -128,7 +131,7 @@ spec:
     - port: http
       path: /metrics
       interval: {{ .Values.serviceMonitor.interval }}
-      authorization: { credentials: { name: {{ toJson $secret }}, key: operator.token } }
+      authorization: { credentials: { name: {{ toJson $secret }}, key: reader.token } }
       {{- if $gateway.tlsSecret }}
       scheme: https
       tlsConfig: {{ toJson $gateway.monitorTlsConfig }}
