@@ -44,7 +44,7 @@ export const list = reading('list')
 export const show = reading('show')
   .description('show an organization')
   .argument('<organization>', 'organization id')
-  .option('--members', 'also show its members and their rights, including retired ones')
+  .option('--members', 'also show its members, including retired ones, and their rights')
   .action(async (id, options) => {
     const client = readerOf(options)
     const organization = await client.query('identity', 'organization', { id })
