@@ -36,7 +36,7 @@ describe('keys token', () => {
 
   const tooMany = Array.from({ length: 60 }, (_, i) => `own.m${i}`).join()
   it.each(['raeder', '', 'reader,', 'pki', 'pki.ancor', 'pki.instrument', '*.anchor', `inspector,${tooMany}`])(
-    'refuses --allow "%.20s"',
+    'refuses the invalid list %# of --allow',
     async (allow) => {
       expect(await inProcess('keys', 'token', '--allow', allow)).toMatchObject({ exit: 2, stdout: '' })
     },

@@ -124,6 +124,7 @@ it("etalon doctor queries a running replica's status", async () => {
       'replica',
       'clock',
       'release',
+      'members',
     ])
   } finally {
     await files.network.close()

@@ -89,7 +89,7 @@ describe('members', () => {
     expect(await append(second.key)).toMatchObject({ exit: 0 })
     const { publicKey } = JSON.parse(readFileSync(second.public, 'utf8')) as { publicKey: string }
     const shown = await org('show', 'maker', '--members')
-    expect(shown.stdout).toMatch(/^ {2}anna +operator +ed25519 [0-9a-f]{64} +active$/m)
+    expect(shown.stdout).toMatch(/^ {2}anna +operator +ed25519 [0-9a-f]{64} +active +every call except an admin's$/m)
     expect(shown.stdout).toContain(publicKey)
     await done('maker', 'retire', 'anna')
     expectRefused(await append(second.key), 1, 'identity/unknown-key')
