@@ -12,7 +12,7 @@ Each replica serves this API at the \`api.host\` and \`api.port\` in its [config
 with the type and meaning of every response field. Later releases may add fields and values, so ignore those that you do not know. JavaScript clients should use \`etalon/client\`, which encodes transactions and verifies proofs ([write a client](../how-to/write-a-client.md)).
 
 - Errors have the content type \`application/problem+json\` and a stable \`code\` ([errors](errors.md)). [Rules for clients](clients.md) says which may be retried.
-- \`authorization: Bearer TOKEN\` identifies a client that the replica vouches for. Signed transactions need no token.
+- \`authorization: Bearer TOKEN\` identifies a client that the replica vouches for. A call beyond [the token's limits](configuration.md#token-limits) gets status 403 and \`identity/not-authorized\`. Signed transactions need no token.
 - Transaction content may name people, so members sign requests for it: \`authorization: Etalon key=PUBLICKEY, type=ed25519, until=MS, signature=HEX\`. The signature covers \`etalon/read/1\`, a zero byte, the 32-byte network id, and the string \`MS PATH\`. MS is network time (\`timeMs\` in the status), and the path is percent-encoded and includes the query. A signature of the path \`/v1/blocks/*/receipts\` is valid for every block.
 - [Reads](../explanation/reads.md) explains who vouches for each route's response.
 - \`/v1/channel\` is a WebSocket that carries many transactions at a time. \`etalon/client\` uses it through \`Channel\`. A client that sets \`shared_paths\` gets one proof for each run of consecutive receipts.
