@@ -59,6 +59,8 @@ export interface ReportedStatus extends Record<string, unknown> {
   behind: number
   /** Who may read over HTTP: everyone, or only members and token holders. */
   reads: string
+  /** A warning that the last reload of the config failed. The replica stays healthy and ready. */
+  configProblem?: string
   /** The service that runs measuring programs. */
   attestation: {
     /** Whether this replica runs measuring programs and signs their results. */

@@ -2,6 +2,7 @@
 """The remedy of each error and refusal, by its code."""
 
 REMEDIES: dict[str, str] = {
+    "api/bad-access-log": "Check `api.accessLog` or --access-log. Its folder must exist, and the service must be able to write there.",
     "api/bad-certificate": "Check `api.tls` in the config: both files in PEM, readable by the replica.",
     "api/foreign-host": "Use `localhost` or the address. If a proxy forwards the request, list it in `api.trustedProxies`.",
     "api/internal": "Tell the operator. The log contains the cause.",
@@ -183,7 +184,7 @@ REMEDIES: dict[str, str] = {
     "identity/keys-frozen": "Wait for the new admin. If you did not ask for one, have the others vote on `etalon org propose keep-admins`.",
     "identity/last-admin": "Enroll another admin first.",
     "identity/name-taken": "Choose another name. Names cannot be reused.",
-    "identity/not-authorized": "Run `etalon contracts CONTRACT METHOD` to see who may call the method, and `etalon org show ORG --members` for a member's limits.",
+    "identity/not-authorized": "Run `etalon contracts CONTRACT METHOD` to see who may call the method, `etalon org show ORG --members` for a member's limits, and `etalon doctor` at its replica for a token's.",
     "identity/not-yourself": "Ask one of the organization's admins to replace the key.",
     "identity/organization-expelled": "Submit as another organization.",
     "identity/over-budget": "Continue after midnight UTC, or propose a higher `dailyBytesMax`. If the volume is unexpected, look for a runaway script.",
@@ -199,6 +200,7 @@ REMEDIES: dict[str, str] = {
     "keys/invalid": "Pass the right file, or restore it from its backup.",
     "keys/no-passphrase": "Set ETALON_PASSPHRASE_FILE to a file that contains it, or pass the systemd credential `etalon-passphrase`.",
     "keys/read-only": "Set `stateDir` in the config to a folder that it can write to, and set `firstStartBefore`.",
+    "keys/short-passphrase": "Choose one with at least 12 characters, such as five random words.",
     "keys/signer-failed": "Check the device, its PIN and the key id. The command must print only the raw signature.",
     "keys/too-open": "Run `chmod 600` on it, or on Windows the commands that the error names. If others may have read it, create a new key.",
     "keys/unreadable": "Check the path and permissions.",
