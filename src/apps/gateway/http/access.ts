@@ -56,7 +56,7 @@ export function demandAccess(tokens: Tokens, request: FastifyRequest): void {
   if (routeOptions.url === '/v1/health' || routeOptions.url === '/openapi.json') return
   const given = /^Bearer +(\S+)$/i.exec(headers.authorization ?? '')?.[1] ?? ''
   const isDelivery = method === 'POST' && routeOptions.url?.endsWith('/records') === true
-  const holds = (role: Role): boolean => tokens[role]?.has(given) === true
+  const holds = (role: Role): boolean => given !== '' && tokens[role]?.has(given) === true
   const granting = (isDelivery ? DELIVERING : method === 'GET' || method === 'HEAD' ? READING : OPERATING).find(holds)
   const hasToken = granting !== undefined
   const role = granting ?? ROLES.find(holds)

@@ -40,7 +40,7 @@ export function replicaTrace({ accessLog }: ApiOptions, modules: ApiModules, pro
 export function traceCounters(registry: Registry, { trace }: ApiModules): void {
   new Counter({
     name: 'etalon_credentials_refused_total',
-    help: "Requests and transactions refused for a missing or invalid credential, or for exceeding a credential's rights",
+    help: 'Requests and transactions refused for a missing or invalid credential, or for exceeding its rights, by `code`',
     labelNames: ['code'],
     registers: [registry],
     collect() {

@@ -76,8 +76,7 @@ it('a replica counts each refused credential once, by its code, on every way in'
 
   const after = await counts()
   expect(after).toMatchObject({ 'api/unauthorized': 5, missing: 1, 'transaction/bad-signature': 1 })
-  // On the channel, the token's limits apply before the key is looked up.
-  expect(after).toMatchObject({ 'identity/unknown-key': 2, 'identity/not-authorized': 2 })
+  expect(after).toMatchObject({ 'identity/unknown-key': 3, 'identity/not-authorized': 1 })
 })
 
 it("a replica logs refusals by the client's address behind a trusted proxy, and never other text", async () => {
