@@ -93,7 +93,7 @@ describe('members', () => {
     expect(shown.stdout).toContain(publicKey)
     await done('maker', 'retire', 'anna')
     expectRefused(await append(second.key), 1, 'identity/unknown-key')
-    expect((await org('show', 'maker', '--members')).stdout).toMatch(/^ {2}anna .* retired at height \d+$/m)
+    expect((await org('show', 'maker', '--members')).stdout).toMatch(/^ {2}anna .* retired at height \d+ +none$/m)
     expectRefused(await by('maker', 'retire', 'anna'), 1, 'identity/already-retired')
   })
 

@@ -135,6 +135,13 @@ describe.skipIf(!hasHelm)('the Helm chart', () => {
     expect(servicesOf('StatefulSet')).toEqual(['nmi-etalon-peers', 'nmi-etalon-api', 'nmi-etalon'])
   })
 
+  it("gives Prometheus the gateways' read-only token", () => {
+    const { all, one } = render(GATEWAYS, OPTIONAL)
+    const [gateway] = one('Deployment').spec.template.spec.containers
+    expect(gateway.args).toContain('--reader-token-file=/etc/etalon/gateway/reader.token')
+    expect(JSON.stringify(all('ServiceMonitor')).match(/\w+\.token/g)).toEqual(['reader.token'])
+  })
+
   it('passes options and files to the gateways, and does not use /v1/health as their probe', () => {
     const more = '--set=gateway.tlsSecret=t,gateway.database.passwordSecret=p,gateway.args={--topic=$share/e/#}'
     const [gateway] = render(GATEWAYS, more).one('Deployment').spec.template.spec.containers
