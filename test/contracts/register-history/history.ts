@@ -39,7 +39,7 @@ export async function runHistory(seed: number, listPath: string) {
   const { record, life } = office
   if (office.isBehind) return { record, life, exercised: [] }
   checkRecord(record, life, chain.timeMs)
-  checkEvents(chain, instrument, life, !isLong)
+  checkEvents(chain, instrument, life)
   await checkQueries(chain, instrument, life)
   for (let i = 0; i < 3; i++) checkRecord(record, ...random.pick(earlier))
   if (versions.length === 1 && !isLong) expect(record.seals, 'the seals').toEqual(sealsOf(life.visits))

@@ -1,4 +1,5 @@
 import { expect } from 'vitest'
+import { DERIVED_EVENTS_MAX } from '../../../src/contracts/pki/register/condition.ts'
 import { type InstrumentRecord, statusAt } from '../../../src/metrology/rules/pki/key-status.ts'
 import { isVerificationOver } from '../../../src/metrology/rules/pki/legal-life.ts'
 import { legalStatusAt, standingsOf } from '../../../src/metrology/rules/pki/legal-status.ts'
@@ -36,7 +37,7 @@ export function checkRecord(record: InstrumentRecord, life: Life, nowMs: number,
 }
 
 /** Checks the newest `pki/status-judged`, which SQL reads, and the derived events, of which the last one applies. */
-export function checkEvents(chain: RegisterChain, instrument: string, life: Life, restatesAll: boolean): void {
+export function checkEvents(chain: RegisterChain, instrument: string, life: Life): void {
   const events = chain.events.filter(({ data }) => data.instrument === instrument)
   const changes = events.findLast(({ name }) => name === 'pki/status-judged')?.data.changes ?? []
   const times = [...noonsOf(life.visits), chain.timeMs]
@@ -45,7 +46,12 @@ export function checkEvents(chain: RegisterChain, instrument: string, life: Life
     'the announced statuses',
   ).toEqual(times.map((it) => standingAt(life, it).status))
   if (chain.stored(instrument).keys.length === 0) return
-  const followed = restatesAll ? times : [chain.timeMs]
+  const calls = Map.groupBy(
+    events.filter(({ data }) => data.derived),
+    ({ height }) => height,
+  )
+  // A call that reaches its limit of events leaves out the earliest.
+  const followed = calls.values().every(({ length }) => length < DERIVED_EVENTS_MAX) ? times : [chain.timeMs]
   const seals = events.filter(({ name }) => name.startsWith('pki/seal-'))
   expect(
     followed.map((it) => seals.findLast(({ data }) => data.sinceMs <= it)?.name === 'pki/seal-broken'),

@@ -118,7 +118,8 @@ export class Office {
   /** Returns whether the entries that pki 2.4.0 restated have filled the history. */
   #isFull(code: string): boolean {
     const hasOld = [...this.standing, ...this.withdrawn].some(({ isOld }) => isOld)
-    return code === 'pki/history-full' && hasOld && this.record.history.length > 80
+    // One call of that version adds up to 49 entries, and a repairer has room for 88.
+    return code === 'pki/history-full' && hasOld && this.record.history.length > (this.isOld ? 39 : 180)
   }
 
   visit(visit = this.draw()): void {
