@@ -5,14 +5,15 @@ import { type ConnectionOptions, connect, getCiphers } from 'node:tls'
 import { expect, it, onTestFinished } from 'vitest'
 import { httpServer, loggingCertificate } from '../../../src/node/api/index.ts'
 import { temporaryFolder } from '../../cli/support.ts'
-import { newSigner } from '../../support/signed-dcc.ts'
+import { newSigner, RSA } from '../../support/signed-dcc.ts'
 import { recordingLogger } from './trace/support.ts'
 
 const at = temporaryFolder()
 const files = { certificate: at('tls.pem'), key: at('tls.key') }
 
 async function writeCertificate(name: string): Promise<void> {
-  const { certificate, privateKey } = await newSigner(name)
+  // Only an RSA key makes the suites without forward secrecy usable.
+  const { certificate, privateKey } = await newSigner(name, { algorithm: RSA })
   writeFileSync(files.certificate, certificate.toString('pem'))
   writeFileSync(files.key, privateKey)
 }
