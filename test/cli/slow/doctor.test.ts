@@ -120,6 +120,7 @@ it("etalon doctor queries a running replica's status", async () => {
       'disk',
       // Whether Node has reached its end of life depends on the day.
       ...platformFindings().map(({ what }) => what),
+      'token',
       'peers',
       'replica',
       'clock',
