@@ -132,6 +132,26 @@ it("etalon doctor queries a running replica's status", async () => {
   }
 })
 
+it('etalon doctor warns of a failed reload until one succeeds, even while the config is invalid', async () => {
+  const files = await soleNode()
+  const path = files.configPath
+  const valid = readFileSync(path, 'utf8')
+  const reloadWarnings = async () => (await examine(path)).result.findings.filter(({ what }) => what === 'reload')
+  try {
+    await files.start()
+    writeFileSync(path, '')
+    files.reload()
+    expect((await examine(path)).bad).toEqual([expect.stringContaining('config: config/invalid')])
+    expect(await reloadWarnings()).toMatchObject([{ isWarning: true }])
+    writeFileSync(path, valid)
+    expect(await reloadWarnings()).toMatchObject([{ isWarning: true }])
+    files.reload()
+    expect(await reloadWarnings()).toEqual([])
+  } finally {
+    await files.network.close()
+  }
+})
+
 const hasIpv6 = Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === '::1'))
 
 it.for([
