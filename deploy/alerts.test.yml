@@ -500,8 +500,14 @@ tests:
       - { series: 'etalon_credentials_missing_total{instance="a"}', values: "0x15" }
       - { series: 'etalon_credentials_refused_total{instance="b",code="api/unauthorized"}', values: "0+102x15" }
       - { series: 'etalon_credentials_missing_total{instance="b"}', values: "0+100x15" }
-      - { series: 'etalon_gateway_credentials_refused_total{instance="c",code="gateway/unauthorized"}', values: "0x5 37x9" }
-      - { series: 'etalon_gateway_credentials_refused_total{instance="d",code="gateway/unauthorized"}', values: "0+2x15" }
+      - {
+          series: 'etalon_gateway_credentials_refused_total{instance="c",code="gateway/unauthorized"}',
+          values: "0x5 37x9",
+        }
+      - {
+          series: 'etalon_gateway_credentials_refused_total{instance="d",code="gateway/unauthorized"}',
+          values: "0+2x15",
+        }
       - { series: 'etalon_access_log_dropped_total{instance="a"}', values: "0x5 1x9" }
       - { series: 'etalon_gateway_access_log_dropped_total{instance="c"}', values: "0x5 1x9" }
     alert_rule_test:

@@ -237,7 +237,6 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has proof that a replica violated the protocol ({{ $labels.kind }}). See GET /v1/evidence."
-  # docs/how-to/run-a-gateway.md explains these.
       # Requests without a credential are routine: the SDK signs a read only after a replica has refused it unsigned.
       - alert: EtalonCredentialsRefused
         expr: >
@@ -251,6 +250,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The access log at {{ $labels.instance }} is losing lines. The main log says why."
+  # docs/how-to/run-a-gateway.md explains these.
   - name: etalon-gateway
     rules:
       - alert: EtalonGatewayCredentialsRefused

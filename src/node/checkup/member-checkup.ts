@@ -9,7 +9,9 @@ import { ownQuery } from './own-api.ts'
 /** Reports what the members of the replica's organization may call. */
 
 const WHAT = 'members'
+/** Number of members that one query returns. */
 const MEMBERS_READ_MAX = 100
+/** Number of names that a finding lists. The others are counted. */
 const NAMES_SHOWN_MAX = 5
 
 /** Reads the members from a stopped replica's ledger. */
