@@ -1,12 +1,14 @@
 import { writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { nativeSuite } from '../../src/base/crypto/native.ts'
-import { newestIdentity as identity } from '../../src/contracts/identity/index.ts'
+import { IDENTITY_VERSIONS } from '../../src/contracts/identity/index.ts'
 import { type EtalonClient, readStateFile, type VerifiedReceipt } from '../../src/entries/client.ts'
 import { inProcess, temporaryFolder } from '../cli/support.ts'
 import { InProcessNetwork, PATIENT, until } from '../support/in-process.ts'
 import * as stand from '../support/stand-ins.ts'
 import { type Address, down, lagging, liar, memberArgs, mute, problem, type Recording } from '../support/stand-ins.ts'
+
+const [identity] = IDENTITY_VERSIONS
 
 /** Reads with `fresh: true` within one view. quorum-views.test.ts changes the view. */
 

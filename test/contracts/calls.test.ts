@@ -4,7 +4,7 @@ import { object } from '../../src/contracts/engine/type.ts'
 import type { fuel } from '../../src/contracts/fuel/contract.ts'
 import type { BuiltInCalls } from '../../src/contracts/generated/calls.ts'
 import type { governance } from '../../src/contracts/governance/contract.ts'
-import type { newestIdentity } from '../../src/contracts/identity/index.ts'
+import type { identity } from '../../src/contracts/identity/contract.ts'
 import type { logbook } from '../../src/contracts/logbook/index.ts'
 import type { measuring } from '../../src/contracts/measuring/contract.ts'
 import type { pki } from '../../src/contracts/pki/contract.ts'
@@ -15,7 +15,7 @@ import type { privacy } from '../../src/contracts/privacy/index.ts'
 interface Contracts {
   readonly fuel: ReturnType<typeof fuel>
   readonly governance: ReturnType<typeof governance>
-  readonly identity: typeof newestIdentity
+  readonly identity: ReturnType<typeof identity>
   readonly logbook: typeof logbook
   readonly measuring: ReturnType<typeof measuring>
   readonly pki: ReturnType<typeof pki>

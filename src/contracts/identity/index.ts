@@ -5,8 +5,3 @@ import { VERSIONS } from './versions.ts'
 
 /** All versions of the contract, oldest first. */
 export const IDENTITY_VERSIONS = versionsOf(VERSIONS, identity, FORMER_TEXTS)
-
-/** The newest version, with the types of its methods and queries. */
-export const newestIdentity = IDENTITY_VERSIONS.at(-1) as unknown as ReturnType<typeof identity> & {
-  readonly version: string
-}
