@@ -207,7 +207,7 @@ describe('the recorded histories', () => {
 // Only these contracts have tasks.
 it.each(
   shortOrLong(
-    ['measuring@1.0.0', 'pki@2.1.0'],
+    ['measuring@1.0.0'],
     ['fuel@1.0.0', 'fuel@1.1.0', 'measuring@1.0.0', 'pki@2.0.0', 'pki@2.1.0', 'pki@2.2.0', 'privacy@1.0.0'],
   ),
 )('a history has the same outcomes with worker threads: %s', async (name) => {

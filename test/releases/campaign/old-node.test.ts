@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { otherNode } from '../../scripts/check/other-node.mjs'
-import { temporaryFolder } from '../cli/support.ts'
+import { otherNode } from '../../../scripts/check/other-node.mjs'
+import { temporaryFolder } from '../../cli/support.ts'
 
 /** On this version, `JSON.parse` can return a wrong key. */
 const FORKING = '26.12.0'
