@@ -96,11 +96,15 @@ describe.each(releasesSince('63e3b76'))('the register of %s', (release) => {
       for (const [line, already] of Object.entries({
         'meter import /register/devices-2.csv --without-keys --region kreis': 8,
         'meter inspect --list /register/inspections.csv --zone Europe/Berlin': 10,
-        'meter inspect --list /register/mistakes.csv --zone Europe/Berlin': 1,
         'meter license --list /register/licences.csv --verify-within 30d --zone Europe/Berlin': 2,
         'meter repair --list /register/repairs.csv --zone Europe/Berlin': 1,
       }))
         expect(await run(line), line).toMatchObject({ already, done: 0, refused: 0 })
+      expect(await run('meter inspect --list /register/mistakes.csv --zone Europe/Berlin')).toMatchObject({
+        done: 0,
+        refused: 0,
+        skipped: [{ line: 2, reason: expect.stringContaining('was withdrawn') }],
+      })
       const due = await run('meter suspend --list /register/due.csv --reason overdue --dry-run')
       expect(due).toMatchObject({ rows: 4, refused: 0 })
 
