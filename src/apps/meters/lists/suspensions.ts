@@ -7,6 +7,7 @@ import { openSuspensions } from '../../../metrology/rules/pki/suspensions.ts'
 import { CaseChoice, type CaseId, casesText, closedCases, isCase, whyNotClosedAlone } from '../case-choice.ts'
 import { type Action, conflict, type Plan, type Refusal } from './action.ts'
 import { type EventArgs, event, KEY_FIELDS, refusal, type Target } from './events.ts'
+import { nowFor } from './pump-inspections.ts'
 
 /**
  * List actions that suspend or resume a key, or the whole instrument if the row has no key number. A public key in the
@@ -47,7 +48,7 @@ export const suspending = (terms: SuspensionTerms): Action<EventArgs> =>
         return conflict(`${closed.by} closed this case of ${instrument} at ${timeText(closed.timeMs)}; ${remedy}`)
       }
       if (!terms.hasCases) return whyNotRecorded(target) ?? { send: args }
-      const nowMs = Math.max(Date.now(), history.at(-1)?.timeMs ?? 0) + 1
+      const nowMs = nowFor(record) + 1
       if (!isGoneSince(record, key, Math.min(sinceMs, nowMs), nowMs)) return { send: args }
       const when =
         args.sinceMs === undefined ? '; use --since to reach its earlier readings' : ` at ${timeText(sinceMs)}`
